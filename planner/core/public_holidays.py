@@ -3,18 +3,66 @@
 The ``holidays`` package is imported only when a plan names a region, because that takes time.
 """
 
+from collections.abc import Mapping
 from datetime import date
-from functools import lru_cache
+from functools import cache, lru_cache
+
+SPELLINGS = {"and": "and", "of": "of", "the": "the", "da": "da", "dr": "DR", "mcdonald": "McDonald"}
 
 
 @lru_cache(maxsize=512)
-def public_holidays(region: str, year: int) -> frozenset[date]:
-    """Return the holidays of a region that has no ``region_fault``."""
+def public_holidays(region: str, year: int) -> Mapping[date, str]:
+    """Return the name of each holiday of a region that has no ``region_fault``."""
     import holidays
 
     country, _, part = region.upper().partition("-")
     subdivision = (_subdivisions(country) or {})[part] if part else None
-    return frozenset(holidays.country_holidays(country, subdiv=subdivision, years=year))
+    return dict(
+        holidays.country_holidays(country, subdiv=subdivision, years=year, language="en_US")
+    )
+
+
+@cache
+def country_names() -> Mapping[str, str]:
+    """Return the countries whose holidays are known, by their two-letter code."""
+    from holidays.registry import COUNTRIES
+
+    names = {}
+    for key, (_, code, *_) in sorted(COUNTRIES.items()):
+        names[code] = " ".join(SPELLINGS.get(word, word.capitalize()) for word in key.split("_"))
+    return names
+
+
+@lru_cache(maxsize=64)
+def region_names(country: str) -> Mapping[str, str]:
+    """Return a country's parts by codes such as ``DE-BY``. An unknown country has none."""
+    import holidays
+
+    if country not in country_names():
+        return {}
+    names = {}
+    for part, aliases in holidays.country_holidays(country).get_subdivision_aliases().items():
+        spelled_out = [alias for alias in aliases if not alias.isupper()]
+        names[f"{country}-{part.upper()}"] = spelled_out[0] if spelled_out else part
+    return dict(sorted(names.items(), key=lambda item: item[1]))
+
+
+def split_region(region: str) -> tuple[str, str]:
+    """Return the usual codes of a known region's country and part: ``uk`` gives ("GB", "")."""
+    import holidays
+
+    alias, _, part = region.upper().partition("-")
+    country = holidays.country_holidays(alias).country
+    return country, f"{country}-{part}" if part else ""
+
+
+def region_name(region: str) -> str:
+    """Return a name such as "England, United Kingdom", or the code of an unknown region."""
+    if region_fault(region):
+        return region
+    country, part = split_region(region)
+    name = country_names()[country]
+    return f"{region_names(country)[part]}, {name}" if part else name
 
 
 def region_fault(region: str) -> str:

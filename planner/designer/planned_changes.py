@@ -187,7 +187,7 @@ def array_obstacle(plan: Plan) -> str:
     if not has_array or any(array.runs_on_nodes for array in arrays):
         return "This cluster has no array or file server to replace."
     if len(arrays) > 1:
-        return "This cluster has several arrays. Replace one of them on the Storage page."
+        return "This cluster has several arrays. Replace one under Storage > Array or drives."
     if arrays and not existing_device(plan, arrays[0]):
         return "This option already replaces the storage."
     return ""

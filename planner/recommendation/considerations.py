@@ -238,5 +238,5 @@ def _spare_memory(plan: Plan) -> Iterator[Consideration]:
             "The memory upgrade may not be needed",
             f"The plan orders memory for {names_text(names)}, but the VMs and their planned growth "
             "fit without it, even after a node fails. To drop it, set each node's memory back to "
-            "its existing memory on the Servers page.",
+            "its existing memory under Nodes > Each node.",
         )

@@ -39,6 +39,14 @@ def project_dates(row: PlanRow) -> ProjectDates | None:
     return replace(dates, retire_from=max(days))
 
 
+def dates_after_edit(row: PlanRow, edited: Plan) -> ProjectDates | None:
+    """Return the ``project_dates`` for a plan whose window or closed days are not saved yet."""
+    has_new_start = first_entered_day(edited) != first_entered_day(row.document)
+    if has_new_start and not (offered_dates(row) or records_of(row).exists()):
+        return short_notice_dates(edited, timezone.localdate())
+    return project_dates(row)
+
+
 def _dates_with_progress(row: PlanRow) -> ProjectDates | None:
     plan, dates = row.document, planned_dates(row)
     if not (plan.has_tasks and (dates or first_entered_day(plan)) and records_of(row).exists()):

@@ -5,31 +5,35 @@ from django.urls import reverse
 
 from planner.change_plan import Task
 from planner.change_plan.kept_hosts.work import EnableCompatibility
-from planner.core.formatting import hours
+from planner.core.formatting import and_list, hours, join_names
 from planner.core.plan import Plan
+from planner.core.public_holidays import region_name
 from planner.models import Action, Plan as PlanRow
 from planner.rules import Finding
+from planner.schema import OwnWork
 from planner.services.permissions import allowed_actions
 from planner.web.findings.fix_links import PlanLinks
-from planner.web.wizard.steps import STEPS, Step
+from planner.web.wizard.steps import Step, steps_for, tasks_step
+from planner.web.wizard.work_calendar import describe_period
 
 register = template.Library()
+register.filter(and_list)
 
 
 @register.inclusion_tag("wizard/_summary.html")
 def design_summary(row: PlanRow, plan: Plan, editable: bool) -> dict[str, object]:
     """Show one line for each step, with a link to the step if the user may edit the plan."""
-    lines = [(step, step.summary(plan).line) for step in STEPS if step.summary]
+    lines = [(step, step.summary(plan).line) for step in steps_for(plan) if step.summary]
     return {"row": row, "lines": lines, "editable": editable}
 
 
-@register.inclusion_tag("wizard/_colleagues.html", takes_context=True)
-def colleagues(context: template.Context, row: PlanRow) -> dict[str, object]:
-    """Show who else has the plan open, and a link that opens its comments. This needs no query."""
+@register.inclusion_tag("wizard/_step_links.html", takes_context=True)
+def step_links(context: template.Context, row: PlanRow) -> dict[str, object]:
+    """Show the links to a step's details and to the plan's comments. This needs no query."""
     step: Step | None = context.get("step")
     query = {"on": step.comment_section if step else "", "scope": "plan"}
     return {
-        "viewers": vars(row).get("viewers", ()),
+        "frame": context["frame"],
         "may_comment": Action.COMMENT in allowed_actions(row),
         "comment_count": sum(row.open_comments.values()),
         "comments_url": reverse("plan-comments", args=[row.code], query=query),
@@ -55,3 +59,15 @@ def timed_downtime(task: Task) -> str:
 def edit_url(row: PlanRow, finding: Finding) -> str:
     """Return the URL of the value that a finding is about."""
     return PlanLinks(row.document, row.code).url(finding)
+
+
+@register.simple_tag
+def tasks_url(row: PlanRow) -> str:
+    return row.get_absolute_url() + tasks_step(row.document).path
+
+
+@register.filter
+def closed_days(work: OwnWork) -> str:
+    """Name the holidays' region and the closed periods, or return "" if there are none."""
+    holidays = [f"public holidays ({region_name(work.holidays)})"] if work.holidays else []
+    return join_names([*holidays, *map(describe_period, work.closed)])

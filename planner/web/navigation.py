@@ -1,121 +1,198 @@
-"""The pages of a plan, grouped into navigation areas.
+"""The tree of a plan's pages, from which the menus, the page titles and Help are derived.
 
-The areas are Plan, Requirements, Design, Analysis, Proposal and Build. The navigation, the help
-links and the overview are derived from this list. Each page has a one-word slug that ends its URL
-and names its route, view, template, tests and chapter in the user guide.
+The header lists the areas. The second row lists an area's pages, which in Design are the wizard's
+steps. A step's own pages are its details.
 """
 
-from collections.abc import Mapping
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any
-from uuid import UUID
 
-from django.urls import reverse
-
-from planner.models import Move, Plan as PlanRow
+from planner.analysis.new_cluster import replaces_all_servers
+from planner.core.plan import Plan
+from planner.designer.running_cluster import is_description
+from planner.web.grid.sections import PLAN_SECTIONS
+from planner.web.wizard.steps import LAST, MIGRATION, Step, steps_for, tasks_step
 
 
 @dataclass(frozen=True, slots=True)
-class NavigationPage:
-    """A page in a plan's navigation.
+class Page:
+    """An entry in a plan's navigation.
 
-    Any route whose name starts with this page's route name counts as a subpage. If ``for_team`` is
-    true, the page shows prices, so the plan's guests cannot open it.
+    ``path`` is relative to the plan. Any URL that starts with it, or with one of ``other_paths``,
+    belongs to this page unless a longer path matches. ``help`` is an anchor in the user guide.
+    Menus list the page only ``when`` it applies, but its URL always works.
     """
 
-    word: str
     title: str
-    for_team: bool = False
-
-    @property
-    def route(self) -> str:
-        return "plan" if self.word == "plan" else f"plan-{self.word}"
-
-    def url(self, code: UUID) -> str:
-        return reverse(self.route, args=[code])
-
-
-@dataclass(frozen=True, slots=True)
-class NavigationArea:
-    """A group of related plan pages in the navigation. Selecting it opens its first page."""
-
-    title: str
-    pages: tuple[NavigationPage, ...]
+    path: str
+    help: str = ""
+    pages: tuple[Page, ...] = ()
+    other_paths: tuple[str, ...] = ()
+    when: Callable[[Plan], bool] = lambda plan: True
+    for_team: bool = False  # Guests cannot open it.
+    for_editors: bool = False
+    step: Step | None = None
 
 
-AREAS = (
-    NavigationArea(
-        "Plan",
-        (
-            NavigationPage("plan", "Overview"),
-            NavigationPage("history", "History"),
-            NavigationPage("comments", "Comments"),
-            NavigationPage("access", "Share"),
+def _tab(slug: str, help_anchor: str) -> Page:
+    """Return the page for a tab, to which the forms of its lists' items also belong."""
+    section, tab = next(
+        (section, tab) for section in PLAN_SECTIONS for tab in section.tabs if tab.slug == slug
+    )
+    item_paths = tuple(
+        f"{section.page}/{spec.slug}/" for spec in section.lists if section.list_tab(spec) is tab
+    )
+    return Page(
+        tab.title, section.path(tab), help_anchor, other_paths=item_paths, when=tab.is_needed
+    )
+
+
+def _has_work(plan: Plan) -> bool:
+    return not is_description(plan)
+
+
+def _has_waves(plan: Plan) -> bool:
+    return plan.moves_from_hosts or replaces_all_servers(plan)
+
+
+DETAILS = {
+    "project": (
+        _tab("engagement", "recording-client-requirements"),
+        _tab("platform", "setting-up-the-cluster-and-hosts"),
+    ),
+    "workload": (
+        _tab("vms", "describing-special-vms"),
+        Page("Current environment", "requirements/existing/", "starting-from-a-vmware-export"),
+        _tab("operation", "setting-up-the-cluster-and-hosts"),
+        _tab("recovery", "planning-disaster-recovery"),
+    ),
+    "nodes": (
+        _tab("nodes", "sizing-servers"),
+        _tab("windows", "setting-up-the-cluster-and-hosts"),
+        Page(
+            "Compare server prices",
+            "servers/choice/",
+            "sizing-servers",
+            other_paths=("servers/clusters/",),
+        ),
+        Page(
+            "Hardware library",
+            "servers/library/",
+            "known-hardware-models",
+            for_team=True,
+            for_editors=True,
         ),
     ),
-    NavigationArea("Requirements", (NavigationPage("requirements", "Requirements"),)),
-    NavigationArea(
-        "Design",
-        (
-            NavigationPage("servers", "Servers"),
-            NavigationPage("networks", "Networks"),
-            NavigationPage("storage", "Storage"),
-            NavigationPage("cluster", "Cluster"),
-        ),
+    "storage": (
+        _tab("storage", "planning-storage"),
+        _tab("ports", "planning-storage"),
+        _tab("volumes", "planning-storage"),
+        _tab("quorum", "setting-up-the-cluster-and-hosts"),
     ),
-    NavigationArea(
-        "Analysis",
-        (
-            NavigationPage("findings", "Findings"),
-            NavigationPage("failures", "Failure analysis"),
-            NavigationPage("capacity", "Capacity"),
-        ),
+    "networking": (
+        _tab("nics", "planning-networks-and-switches"),
+        _tab("switches", "planning-networks-and-switches"),
+        _tab("networks", "planning-networks-and-switches"),
+        _tab("live-migration", "setting-up-the-cluster-and-hosts"),
     ),
-    NavigationArea(
-        "Proposal",
-        (NavigationPage("proposal", "Proposal", for_team=True),),
+    "addresses": (_tab("interfaces", "planning-networks-and-switches"),),
+}
+TASK_DETAILS = (  # of the Migration step, or else of the last step
+    Page(
+        "Method",
+        "tasks/migration/",
+        "planning-migration-waves",
+        when=lambda plan: plan.moves_from_hosts,
     ),
-    NavigationArea(
-        "Build",
-        (
-            NavigationPage("documents", "Documents"),
-            NavigationPage("questions", "Questions"),
-            NavigationPage("move", "Migration"),
-            NavigationPage("validation", "Validation"),
-        ),
+    Page("Dates", "tasks/window/", "scheduling-the-work", when=_has_work),
+    Page("Waves", "move/", "planning-migration-waves", when=_has_waves),
+)
+SHARE = Page("Share", "access/", "sharing-a-plan")  # which the header shows as a button
+COMMENTS = Page("Comments", "comments/", "commenting-on-a-plan")
+OVERVIEW = Page(
+    "Overview",
+    "",
+    pages=(
+        Page("Overview", "", "finding-your-way-around-a-plan"),
+        Page("History", "history/", "undoing-changes"),
+        COMMENTS,
+        SHARE,
     ),
 )
-PAGES = {page.word: page for area in AREAS for page in area.pages}
+CHECKS = Page(
+    "Checks",
+    "findings/",
+    pages=(
+        Page("Findings", "findings/", "resolving-findings"),
+        Page("Open questions", "questions/", "answering-open-questions"),
+        Page("Failures", "failures/", "simulating-failures"),
+        Page("Capacity", "capacity/", "checking-capacity-and-licenses"),
+    ),
+)
+# Its second row depends on the state of the offer. See ``proposal/tabs.py``.
+PROPOSAL = Page("Proposal", "proposal/", "pricing-a-proposal", for_team=True)
+BUILD = Page(
+    "Build",
+    "documents/",
+    pages=(
+        Page(
+            "Documents",
+            "documents/",
+            "downloading-and-publishing-the-build-plan",
+            other_paths=("releases/",),
+        ),
+        Page(
+            "Order list",
+            "documents/order/",
+            "downloading-and-publishing-the-build-plan",
+            when=_has_work,
+        ),
+        Page("Progress", "documents/progress/", "recording-the-build", when=_has_work),
+        Page("Validation", "validation/", "validating-the-cluster"),
+    ),
+)
 
 
-def visible_areas(*, is_guest: bool) -> tuple[NavigationArea, ...]:
-    """Return the navigation areas, limited to the pages that a member or guest may open."""
-    if not is_guest:
-        return AREAS
-    areas = []
-    for area in AREAS:
-        pages = tuple(page for page in area.pages if not page.for_team)
-        if pages:
-            areas.append(NavigationArea(area.title, pages))
-    return tuple(areas)
+def areas_of(plan: Plan) -> tuple[Page, ...]:
+    steps = tuple(_step_page(step, plan) for step in steps_for(plan))
+    design = Page("Design", steps[0].path, pages=steps, other_paths=("wizard/",))
+    return OVERVIEW, design, CHECKS, PROPOSAL, BUILD
 
 
-def has_migration(row: PlanRow) -> bool:
-    """Return whether the plan uses the Migration page, which is otherwise left out of the menu."""
-    return row.document.moves_from_hosts or Move.objects.filter(plan=row).exists()
+def _step_page(step: Step, plan: Plan) -> Page:
+    anchor = "improving-a-running-cluster" if plan.is_existing else "designing-a-new-cluster"
+    if step is MIGRATION:
+        anchor = "editing-the-tasks"
+    details = DETAILS.get(step.slug, ())
+    other_paths: tuple[str, ...] = ()
+    if step is tasks_step(plan):
+        details = TASK_DETAILS
+        other_paths = ("tasks/", "health/", "vm-volumes/")
+    return Page(step.title_for(plan), step.path, anchor, details, other_paths, step=step)
 
 
-def page_at(route: str, kwargs: Mapping[str, Any]) -> NavigationPage:
-    """Return the navigation page that a plan route belongs to.
+def path_for_readers(step: Step) -> str:
+    """Return what opens in place of a step's form for those who may not edit the plan."""
+    details = DETAILS.get(step.slug)
+    return details[0].path if details else LAST.path
 
-    A route named after a navigation area belongs to that area's first page. A route
-    that matches no page or area belongs to the plan's overview page.
-    """
-    if kwargs.get("page") in PAGES:
-        return PAGES[kwargs["page"]]
-    names = [(page.word, page) for page in PAGES.values()]
-    names += [(area.title.lower(), area.pages[0]) for area in AREAS]
-    for name, page in names:
-        if route == f"plan-{name}" or route.startswith(f"plan-{name}-"):
-            return page
-    return PAGES["plan"]
+
+def trail_to(path: str, areas: tuple[Page, ...]) -> tuple[Page, ...]:
+    """Return the page to which a path belongs, preceded by its area and any step."""
+    matches = []
+    for trail in _trails(areas):
+        page = trail[-1]
+        for prefix in (page.path, *page.other_paths):
+            if path.startswith(prefix):
+                matches.append(((len(prefix), len(trail)), trail))
+    _, best_trail = max(matches, key=lambda match: match[0])
+    return best_trail
+
+
+def _trails(pages: tuple[Page, ...]) -> Iterator[tuple[Page, ...]]:
+    for page in pages:
+        yield (page,)
+        for trail in _trails(page.pages):
+            yield (page, *trail)

@@ -6,11 +6,10 @@ from typing import Any, ClassVar
 
 from django import forms
 from django.contrib import messages
-from django.http import HttpResponse
+from django.http import HttpResponse, QueryDict
 from django.shortcuts import render
 
 from planner.core.plan import Plan
-from planner.models import Team
 from planner.schema import OwnWork
 from planner.schema.fields import normalize_line, normalize_text
 from planner.schema.work import MAX_TEXT_LENGTH
@@ -50,8 +49,8 @@ class WorkForm(forms.Form):
     is_held_back = False
     warning = ""  # about valid input, which is saved nonetheless
 
-    def suggest_defaults(self, team: Team) -> None:
-        """Fill in the team's defaults before a new form is shown."""
+    def merge_lists(self, data: QueryDict, seen: OwnWork) -> None:
+        """Bring posted rows that are not among the form's fields up to date since ``seen``."""
 
     def hold_back(self, message: str) -> None:
         """Neither save nor delete anything until the user has read a message."""
@@ -101,8 +100,6 @@ def _limited(normalize: Callable[[str], str], max_length: int) -> Callable[[str]
 def render_form(
     request: PageRequest, opened: OpenedPlan, form: WorkForm, back_url: str
 ) -> HttpResponse:
-    if not form.is_bound:
-        form.suggest_defaults(opened.row.team)
     is_restored = bool(form.data) and request.method != "POST"
     context = {
         "row": opened.row,

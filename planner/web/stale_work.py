@@ -6,7 +6,7 @@ that has just been opened.
 
 from collections.abc import Iterator
 from hashlib import sha256
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol, TypeVar, cast
 
 from django import forms
 from django.contrib import messages
@@ -91,7 +91,7 @@ def _linked_form(
 def _merged_form(data: QueryDict, seen: SeenRevision, build: FormFactory[Form_co]) -> Form_co:
     """Return a form with the user's changes, and with the current values in all other fields."""
     posted = build(data, query=QueryDict(), plan=seen.plan)
-    merged = data.copy()
+    merged = cast(QueryDict, posted.data).copy()
     losses = {}
     for name in posted.key_fields:
         key = data.get(name, "")
@@ -105,6 +105,7 @@ def _merged_form(data: QueryDict, seen: SeenRevision, build: FormFactory[Form_co
     if not is_entry_lost:
         latest = build(merged, query=QueryDict(), plan=seen.opened.plan)
         conflicts = list(_merge_values(merged, seen, posted, latest))
+        latest.merge_lists(merged, seen.plan.work)
 
     form = build(merged, query=QueryDict(), plan=seen.opened.plan)
     for loss in {loss for name, loss in losses.items() if not merged.get(name)}:

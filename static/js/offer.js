@@ -11,14 +11,16 @@
   for (const type of ["input", "change"]) {
     answers.addEventListener(type, () => { isEdited = true; });
   }
-  document.getElementById("files")?.addEventListener("click", (event) => {
-    if (isEdited && event.target.closest(".btn")) {
+  document.addEventListener("click", (event) => {
+    const button = event.target.closest("#files .btn, .download-pdf > .btn");
+    if (isEdited && button) {
       event.preventDefault();
       event.stopPropagation();
       const note = document.createElement("p");
       note.className = "build-plan-problem";
       note.textContent = "Your changes have not been saved yet. Select “Save”, then download the file.";
-      document.getElementById("files-status").replaceChildren(note);
+      const status = button.form?.querySelector(".download-status") ?? document.getElementById("files-status");
+      status.replaceChildren(note);
     }
   }, true);
 

@@ -182,15 +182,38 @@
     }
   });
 
-  // A link to another page of the plan saves the changed answers on its way.
+  // A link that leaves the step saves the changed answers on its way.
+  const saveAndGo = (path) => {
+    const button = Object.assign(document.createElement("button"), { name: "goto", value: path, hidden: true });
+    form.append(button);
+    form.requestSubmit(button);
+  };
   document.addEventListener("click", (event) => {
     const link = event.target.closest("a[data-goto]");
     if (!link || !changed || event.ctrlKey || event.metaKey || event.shiftKey) {
       return;
     }
     event.preventDefault();
-    const button = Object.assign(document.createElement("button"), { name: "goto", value: link.dataset.goto, hidden: true });
-    form.append(button);
-    form.requestSubmit(button);
+    saveAndGo(link.dataset.goto);
   });
+
+  // The header's download saves them too, and starts once the step has been loaded again.
+  const tools = document.querySelector(".plan-tools");
+  const download = tools?.querySelector(".download-pdf > button");
+  download?.addEventListener("click", (event) => {
+    if (changed) {
+      event.preventDefault();
+      saveAndGo(`${tools.dataset.path}#download`);
+    }
+  });
+  if (download && window.location.hash === "#download") {
+    window.history.replaceState(null, "", window.location.pathname);
+    window.addEventListener("load", () => {
+      if (!download.offsetParent) {
+        tools.showPopover();
+      }
+      download.focus();
+      download.form.requestSubmit();
+    });
+  }
 })();

@@ -14,6 +14,7 @@ from planner.offers.options import without_options
 from planner.offers.schedule import Calendar, calendar
 from planner.offers.schema import Offer
 from planner.offers.task_dates import published_task_dates
+from planner.schema import OwnWork
 from planner.services.offers.agreed_start import with_agreed_start
 from planner.services.offers.options import plan_for_offer
 from planner.services.offers.released import released_calendar, released_offer
@@ -36,17 +37,24 @@ def offered_dates(row: PlanRow) -> ProjectDates | None:
     return earliest_dates(offer, plans, timezone.localdate())
 
 
-def project_calendar(row: PlanRow) -> Calendar | None:
+def project_calendar(row: PlanRow, work: OwnWork | None = None) -> Calendar | None:
     """Return the schedule that the client has, or else the draft's, or None without a proposal."""
-    return released_calendar(row) or calendar_of_draft(row)
+    return released_calendar(row) or calendar_of_draft(row, work)
 
 
-def calendar_of_draft(row: PlanRow) -> Calendar | None:
-    """Return the schedule that the proposal would have if released today, or None without one."""
+def calendar_of_draft(row: PlanRow, work: OwnWork | None = None) -> Calendar | None:
+    """Return the schedule that the proposal would have if released today, or None without one.
+
+    The closed days of an unsaved ``work`` replace those of the options.
+    """
     stored = current_offer(row)
     if stored is None:
         return None
     offer, plans = with_plans(row, read_offer(stored))
+    if work:
+        for key, plan in plans.items():
+            edited = replace(plan.work, closed=work.closed, holidays=work.holidays)
+            plans[key] = replace(plan, work=edited)
     today = timezone.localdate()
     dates = earliest_dates(offer, plans, today)
     if offer.migration:  # A draft's stored waves are only those of its last save.

@@ -1,10 +1,6 @@
-"""Summarizes the waves for the Migration page: their warnings, figures and settings."""
+"""Summarizes the waves for the Waves page: their warnings, figures and kept hosts."""
 
 from collections.abc import Iterator
-from typing import NamedTuple
-from uuid import UUID
-
-from django.urls import reverse
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.deadlines import deadline_warnings
@@ -14,18 +10,6 @@ from planner.change_plan.unused_edits import own_work_warnings
 from planner.core.formatting import date, hours, pluralize, storage_size
 from planner.core.plan import Plan
 from planner.offers.schedule import Calendar
-from planner.vm_moves import choices
-from planner.vm_moves.methods import METHODS
-
-NOT_SET = "Not set"
-
-
-class SettingGroup(NamedTuple):
-    """The values that one form edits, by their labels, and the link to that form."""
-
-    values: dict[str, str]
-    url: str
-    link: str
 
 
 def schedule_warnings(plan: Plan, change: ChangePlan, proposal: Calendar | None) -> Iterator[str]:
@@ -66,32 +50,3 @@ def host_turns(change: ChangePlan) -> Iterator[tuple[Task, str, str]]:
     for task in change.tasks:
         if task.sides and (task.sides.rebuilt or task.kind in ("build_cluster", "retire_cluster")):
             yield task, side_status(task.sides.existing), side_status(task.sides.cluster)
-
-
-def setting_groups(code: UUID, plan: Plan, change: ChangePlan) -> Iterator[SettingGroup]:
-    def form_url(route: str) -> str:
-        return reverse(route, args=[code], query={"from": "move"})
-
-    if plan.moves_from_hosts:
-        url = form_url("plan-tasks-migration")
-        yield SettingGroup(_choices(plan), url, "Change method and limits")
-        host_count = len(choices.choices_of(plan).hosts)
-        hosts = {"Existing hosts": f"{host_count:,}" if host_count else NOT_SET}
-        yield SettingGroup(hosts, reverse("plan-wizard", args=[code, "nodes"]), "Describe hosts")
-    window = {"Maintenance window": change.timetable.times if change.timetable else NOT_SET}
-    yield SettingGroup(window, form_url("plan-tasks-window"), "Change window and dates")
-    origin = "measured" if plan.work.copy_gb_per_hour else "estimated"
-    rate = {"Copy rate": f"{change.vm_moves[0].gb_per_hour:,} GB per hour ({origin})"}
-    yield SettingGroup(rate, form_url("plan-tasks-rate"), "Enter a measured rate")
-
-
-def _choices(plan: Plan) -> dict[str, str]:
-    values = {
-        "Method": METHODS[choices.chosen_method(plan)].title,
-        "Wave size": f"Up to {pluralize(choices.max_vms_per_wave(plan), 'VM')}",
-        "Rollback period": pluralize(choices.rollback_days(plan), "day"),
-    }
-    if choices.source_platform(plan) == "vmware":
-        last_day = choices.choices_of(plan).vmware_ends_on
-        values["End of the VMware subscription"] = date(last_day) if last_day else NOT_SET
-    return values

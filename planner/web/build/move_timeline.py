@@ -1,4 +1,4 @@
-"""The timeline on the Migration page."""
+"""The timeline on the Waves page."""
 
 import datetime
 from collections.abc import Iterator, Mapping

@@ -59,7 +59,7 @@ class PlanLinks:
 
     def url(self, finding: Finding) -> str:
         if self._is_about_platform(finding):
-            return self.url_of_section("platform")
+            return self.url_of("", "windows_server")
         return self.url_of(finding.subject, finding.missing)
 
     def _is_about_platform(self, finding: Finding) -> bool:

@@ -12,7 +12,7 @@ INTRODUCTIONS: dict[str, tuple[str, str]] = {
     ),
     "engagement": (
         "What does the client require?",
-        "These details appear in the build plan. To rename the client or the plan, use the wizard.",
+        "These details appear in the build plan. The client's name is on the Project step.",
     ),
     "nodes": (
         "Which servers make up the cluster?",
@@ -49,7 +49,15 @@ INTRODUCTIONS: dict[str, tuple[str, str]] = {
     ),
     "platform": (
         "How is the cluster set up?",
-        "These settings cover Windows Server, the domain, the cluster's name and the hosts.",
+        "These settings cover the domain, DNS, and the cluster's name and addresses.",
+    ),
+    "windows": (
+        "How is Windows Server set up?",
+        "These settings apply to every node that has no value of its own.",
+    ),
+    "live-migration": (
+        "How do running VMs move between nodes?",
+        "These settings determine how quickly a node can be drained for maintenance.",
     ),
     "quorum": (
         "How does the cluster keep quorum?",
@@ -57,7 +65,7 @@ INTRODUCTIONS: dict[str, tuple[str, str]] = {
     ),
     "operation": (
         "How will the cluster be operated?",
-        "These settings cover live migration, capacity reserves, updates, backup and monitoring.",
+        "These settings cover capacity reserves, updates, backup and monitoring.",
     ),
 }
 EXAMPLES = {  # what an entry contains, for the lists that most plans leave empty

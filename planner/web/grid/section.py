@@ -24,7 +24,6 @@ from planner.web.grid.recommended import use_recommended
 from planner.web.grid.section_page import findings_response, render_item, render_tab
 from planner.web.grid.section_save import Submission, save_section, submission
 from planner.web.grid.sections import PlanSection, Tab, list_on_page, sections_of_page
-from planner.web.grid.tab_links import tab_links
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import open_plan, recoverable_form_page
 
@@ -82,7 +81,7 @@ def tab_page(
     form = PageForm(
         submitted.data,
         plan=opened.plan,
-        blocks=posted_blocks(tab, opened.plan, submitted.data),
+        blocks=posted_blocks(section, tab, opened.plan, submitted.data),
         readonly=not opened.editable,
         lists=lists if opened.editable else (),
     )
@@ -104,11 +103,16 @@ def tab_page(
     return render_tab(request, opened, location, form, submitted, template, lists, extra)
 
 
-def posted_blocks(tab: Tab, plan: Plan, data: QueryDict | None) -> tuple[Block, ...]:
-    """Return the tab's blocks. A post of only a grid leaves them out, which keeps their values."""
-    blocks = tab.blocks_for(plan)
-    if data is None or not tab.grids:
-        return blocks
+def posted_blocks(
+    section: PlanSection, tab: Tab, plan: Plan, data: QueryDict | None
+) -> tuple[Block, ...]:
+    """Return the tab's blocks, or those that were posted. Any others keep their values.
+
+    Up to version 1.5.0, a tab without grids had all the blocks of its section.
+    """
+    if data is None:
+        return tab.blocks_for(plan)
+    blocks = tab.blocks_for(plan) if tab.grids else section.blocks
     return tuple(
         block for block in blocks if any(key.startswith(f"{block.prefix}-") for key in data)
     )
@@ -209,7 +213,6 @@ def item(
         "following": number + 1 if number < len(items) else None,
         "total": len(items),
         "list_url": section.list_url(code, spec),
-        "tabs": tab_links(opened.plan, code, page, section.list_tab(spec)),
     }
     return render_item(request, opened, location, form, submitted, extra)
 

@@ -35,7 +35,6 @@ from planner.web.grid.recommended import with_recommendation
 from planner.web.grid.section_save import Submission
 from planner.web.grid.sections import PlanSection, Tab
 from planner.web.grid.shown_grid import ShownGrid, show_grid, show_table
-from planner.web.grid.tab_links import tab_links
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan
 
@@ -136,7 +135,6 @@ def render_tab(
         ]
     context |= {
         "tab": tab,
-        "tabs": tab_links(opened.plan, code, section.page, tab),
         "grids": [
             (grid, LIST_NOTES.get(grid.spec.name), EXAMPLES.get(grid.spec.name)) for grid in grids
         ],
@@ -172,7 +170,7 @@ def _form_context(
     form: PageForm,
     submitted: Submission,
 ) -> dict[str, Any]:
-    section, tab = location
+    section, _ = location
     is_latest_revision = submitted.version == opened.row.version
     # After a conflict, the findings are those of both users' changes together.
     merged_plan = submitted.conflict.plan if submitted.conflict else None
@@ -185,7 +183,6 @@ def _form_context(
         "plan": opened.plan,
         "form": form,
         "sent": submitted,
-        "wizard_step": tab.step,
         "decided": choice_fields(submitted.choices),
         "errors": form.errors if not submitted.restored else [],
         "to": _comments_url(opened, section, form),

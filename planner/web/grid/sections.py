@@ -27,13 +27,12 @@ from planner.web.grid.list_spec import ListSpec, When
 class Tab:
     """A tab on a plan page: one form with blocks of fields and the grids of related lists.
 
-    ``step`` is the slug of the wizard step that it details. If only some plans need the blocks,
-    ``when`` says which.
+    If only some plans need the blocks, ``when`` says which. ``navigation.py`` assigns each tab to a
+    step of the wizard.
     """
 
     slug: str
     title: str
-    step: str
     grids: tuple[ListSpec, ...] = ()
     blocks: tuple[Block, ...] = ()
     when: When | None = None
@@ -80,16 +79,14 @@ class PlanSection:
     def grids(self) -> tuple[ListSpec, ...]:
         return tuple(spec for tab in self.tabs for spec in tab.grids)
 
-    @property
-    def route(self) -> str:
-        return f"plan-{self.page}"
+    def path(self, tab: Tab) -> str:
+        """Return a tab's URL relative to its plan. A page opens on its first tab."""
+        is_first = tab is sections_of_page(self.page)[0].tabs[0]
+        return f"{self.page}/" if is_first else f"{self.page}/{tab.slug}/"
 
     def url(self, code: UUID, tab: Tab | None = None) -> str:
-        """Return the URL of a tab, by default the section's first. A page opens on its first."""
-        tab = tab or self.tabs[0]
-        if tab is sections_of_page(self.page)[0].tabs[0]:
-            return reverse(self.route, args=[code])
-        return reverse(f"{self.route}-tab", args=[code, tab.slug])
+        """Return the URL of a tab, by default the section's first."""
+        return reverse("plan", args=[code]) + self.path(tab or self.tabs[0])
 
     def list_tab(self, spec: ListSpec) -> Tab:
         """Return the tab that shows a list or, if none does, a list nested in its items."""
@@ -111,7 +108,6 @@ PROJECT = (
     Block((), Plan, "Scope", only=SCOPE, common=SCOPE),
 )
 PLATFORM = (
-    Block((), Plan, "Windows Server", only=("windows_server", "edition", "installation")),
     Block(
         ("directory",),
         Directory,
@@ -132,6 +128,9 @@ PLATFORM = (
         common=("name", "addressing", "organizational_unit"),
         rows=(lists.CLUSTER_ADDRESSES,),
     ),
+)
+WINDOWS = (
+    Block((), Plan, "Windows Server", only=("windows_server", "edition", "installation")),
     Block(
         ("host",),
         Host,
@@ -153,8 +152,8 @@ PLATFORM = (
         needs_rare=has_roce,
     ),
 )
+LIVE_MIGRATION = (Block(("live_migration",), LiveMigration),)
 OPERATIONS = (
-    Block(("live_migration",), LiveMigration, "Live migration"),
     Block(
         ("capacity",),
         CapacityPolicy,
@@ -174,11 +173,11 @@ OPERATIONS = (
 PLAN_SECTIONS: tuple[PlanSection, ...] = (
     PlanSection(
         "vms",
-        "Virtual machines",
+        "Workload",
         "requirements",
         tabs=(
-            Tab("vms", "Virtual machines", "workload", (lists.VMS,)),
-            Tab("recovery", "Disaster recovery", "workload", (lists.RECOVERY,)),
+            Tab("vms", "Each VM", (lists.VMS,)),
+            Tab("recovery", "Disaster recovery", (lists.RECOVERY,)),
         ),
         lists=(lists.VMS, lists.RECOVERY),
     ),
@@ -186,45 +185,39 @@ PLAN_SECTIONS: tuple[PlanSection, ...] = (
         "engagement",
         "Project",
         "requirements",
-        tabs=(Tab("engagement", "Client", "project", (lists.REQUIREMENTS,), PROJECT),),
+        tabs=(Tab("engagement", "Client", (lists.REQUIREMENTS,), PROJECT),),
         lists=(lists.REQUIREMENTS,),
     ),
     PlanSection(
         "nodes",
         "Nodes",
         "servers",
-        tabs=(Tab("nodes", "Nodes", "nodes", (lists.NODES,)),),
+        tabs=(Tab("nodes", "Each node", (lists.NODES,)),),
         lists=(lists.NODES,),
     ),
     PlanSection(
         "networks",
-        "Networks",
+        "Networks and switches",
         "networks",
         tabs=(
-            Tab("networks", "Networks", "addresses", (lists.NETWORKS,)),
-            Tab(
-                "switches",
-                "Switches",
-                "networking",
-                (lists.SWITCHES, lists.SITES, lists.SITE_LINKS),
-            ),
+            Tab("networks", "Networks and VLANs", (lists.NETWORKS,)),
+            Tab("switches", "Switches", (lists.SWITCHES, lists.SITES, lists.SITE_LINKS)),
         ),
         lists=(lists.NETWORKS, lists.SWITCHES, lists.SITES, lists.SITE_LINKS),
     ),
     PlanSection(
         "adapters",
-        "Adapters",
+        "NICs and HBAs",
         "networks",
         tabs=(
             Tab(
                 "nics",
-                "Host ports",
-                "networking",
+                "NICs and HBAs",
                 (lists.NICS, lists.TEAMS, lists.VIRTUAL_SWITCHES, lists.HBAS, lists.VIRTUAL_SANS),
                 (Block((), Plan, only=("network_setup",)),),
                 when=_may_use_network_atc,
             ),
-            Tab("interfaces", "IP addresses", "addresses", (lists.INTERFACES,)),
+            Tab("interfaces", "Each IP address", (lists.INTERFACES,)),
         ),
         lists=(lists.NODE_ADAPTERS, lists.TEAMS, lists.VIRTUAL_SWITCHES, lists.VIRTUAL_SANS),
     ),
@@ -235,35 +228,38 @@ PLAN_SECTIONS: tuple[PlanSection, ...] = (
         tabs=(
             Tab(
                 "storage",
-                "Storage system",
-                "storage",
+                "Array or drives",
                 (storage_lists.ARRAYS, storage_lists.DRIVES),
                 (Block(("storage",), Storage, only=("type", "mpio")),),
             ),
-            Tab(
-                "ports", "Connections", "storage", (storage_lists.PORTS, storage_lists.NODE_STORAGE)
-            ),
-            Tab("volumes", "Volumes", "storage", (storage_lists.VOLUMES,)),
+            Tab("ports", "Connections", (storage_lists.PORTS, storage_lists.NODE_STORAGE)),
+            Tab("volumes", "Volumes", (storage_lists.VOLUMES,)),
         ),
         lists=(storage_lists.ARRAYS, storage_lists.VOLUMES, storage_lists.NODE_STORAGE),
     ),
     PlanSection(
         "platform",
-        "Platform and cluster",
+        "Domain, cluster and Windows settings",
         "cluster",
-        tabs=(Tab("platform", "Platform and cluster", "addresses", blocks=PLATFORM),),
+        tabs=(
+            Tab("platform", "Domain and cluster", blocks=PLATFORM),
+            Tab("windows", "Windows settings", blocks=WINDOWS),
+        ),
     ),
     PlanSection(
         "quorum",
         "Quorum",
         "cluster",
-        tabs=(Tab("quorum", "Quorum", "storage", blocks=(Block(("quorum",), Quorum),)),),
+        tabs=(Tab("quorum", "Quorum", blocks=(Block(("quorum",), Quorum),)),),
     ),
     PlanSection(
         "operation",
-        "Operations",
+        "Backup, operations and live migration",
         "cluster",
-        tabs=(Tab("operation", "Operations", "workload", blocks=OPERATIONS),),
+        tabs=(
+            Tab("operation", "Backup and operations", blocks=OPERATIONS),
+            Tab("live-migration", "Live migration", blocks=LIVE_MIGRATION),
+        ),
     ),
 )
 BY_SLUG = {section.slug: section for section in PLAN_SECTIONS}

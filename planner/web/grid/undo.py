@@ -43,7 +43,8 @@ RETURN_ROUTES = frozenset(
         *("plan-requirements", "plan-requirements-tab", "plan-networks", "plan-networks-tab"),
         *("plan-storage", "plan-storage-tab", "plan-cluster", "plan-cluster-tab"),
         *("plan-history", "plan-history-comparison", "plan-proposal", "plan-proposal-send"),
-        *("plan-wizard", "plan-wizard-all", "plan-wizard-result"),
+        *("plan-wizard", "plan-wizard-all", "plan-wizard-result", "plan-wizard-migration"),
+        *("plan-tasks-window", "plan-move"),
     }
 )
 CLIENT_CHANGED = {

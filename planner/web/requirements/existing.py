@@ -32,7 +32,6 @@ from planner.vm_moves.rows import used_gib
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.move_settings import MoveSettings
 from planner.web.grid.items import save_from_button
-from planner.web.grid.tab_links import tab_links
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest
 from planner.web.list_preview import is_confirmed, posted_files, render_preview
@@ -136,7 +135,6 @@ def _render_page(
     context = {
         **page_context(opened, overview),
         **_scope_context(overview, stored_data),
-        "tabs": tab_links(opened.plan, opened.row.code, "requirements"),
         "stored": stored_data,
         "from_vmware": is_from_vmware(opened.plan, stored_data),
         "totals": totals_form,

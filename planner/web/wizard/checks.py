@@ -65,6 +65,7 @@ class Check:
     is_refusal: bool = False  # whether it says why the migration gets no tasks
     question: Finding | None = None  # names the missing value
     problem: Problem | None = None
+    label: str = ""  # replaces the level's name on a line that no count of findings includes
 
     @property
     def key(self) -> str:
@@ -142,7 +143,7 @@ def _kept_host_lines(plan: Plan) -> Iterator[Check]:
     )
     if enables_compatibility(plan) and not cause_on_all_hosts(plan):
         text = "Processor compatibility mode can be turned on only while a VM is off."
-        yield Check(Level.RISK, text, "Each VM needs one restart.")
+        yield Check(Level.RISK, text, "Each VM needs one restart.", label="Downtime")
 
 
 def _refusal_lines(step: Step, plan: Plan) -> Iterator[Check]:
@@ -225,7 +226,7 @@ def _noun_for(subject: str) -> str:
 
 def _other_lines(step: Step, report: Report) -> Iterator[Check]:
     if step.shows_certification and (text := passed_checks.unchecked(report.plan)):
-        yield Check(Level.UNKNOWN, text)
+        yield Check(Level.UNKNOWN, text, label="Not checked")
     relies_on_broken_part = step.slug in REDUNDANCY_STEPS and faults_preventing_drain(report.plan)
     if step.passed and not relies_on_broken_part:
         for text in step.passed(report):

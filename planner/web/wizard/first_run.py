@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from planner.models import Plan as PlanRow
 from planner.web.http import PageRequest
-from planner.web.wizard.steps import WITH_QUESTIONS, Step
+from planner.web.wizard.steps import BEFORE_LAST, Step
 
 SESSION_KEY = "wizard_first_runs"
 UNVISITED_KEY = "wizard_unvisited"  # the session's list of (plan code, slugs)
@@ -18,12 +18,12 @@ MAX_PLANS = 20
 def begin(request: PageRequest, row: PlanRow) -> None:
     codes = [*request.session.get(SESSION_KEY, ()), str(row.code)]
     request.session[SESSION_KEY] = codes[-MAX_PLANS:]
-    _store_unvisited(request, row, WITH_QUESTIONS)
+    _store_unvisited(request, row, BEFORE_LAST)
 
 
 def unvisited(request: PageRequest, row: PlanRow) -> list[Step]:
     slugs = dict(request.session.get(UNVISITED_KEY, ())).get(str(row.code), ())
-    return [step for step in WITH_QUESTIONS if step.slug in slugs]
+    return [step for step in BEFORE_LAST if step.slug in slugs]
 
 
 def visit(request: PageRequest, row: PlanRow, steps: Sequence[Step]) -> None:

@@ -28,7 +28,7 @@ WAVES_ARE_FIXED = (
 
 class MigrationForm(TaskForm):
     page_template = "wizard/migration_form.html"
-    heading = "Migration settings"
+    heading = "How do the VMs move?"
     introduction = (
         "The waves, their downtime and the dates follow these settings. Waves with progress or "
         "edits keep their VMs."

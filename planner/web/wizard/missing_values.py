@@ -1,19 +1,25 @@
-"""Links to the values without which a change's downtime is unknown."""
+"""Links to the values without which the verdict or a change's downtime is unknown."""
 
 from collections.abc import Iterator
 from typing import NamedTuple
+
+from django.urls import reverse
 
 from planner.change_plan import change_plan
 from planner.change_plan.effect import name_values
 from planner.core.grouping import by_key
 from planner.core.paths import field_path, find_part, find_value, names_in
 from planner.core.plan import Plan
+from planner.core.question_sentences import question_sentence
 from planner.core.subject_labels import field_at
+from planner.rules import Level
+from planner.rules.report import GRAVE
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import today_of
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan
+from planner.web.wizard.finding_steps import is_guess, step_of
 
 
 class MissingValue(NamedTuple):
@@ -40,3 +46,18 @@ def _is_missing_today(plan: Plan, subject: str, field: str) -> bool:
     if today is None or (subject and find_part(today, subject) is None):
         return False
     return find_value(today, names_in(field_path(subject, field))) in (None, ())
+
+
+def decisive_question(opened: OpenedPlan) -> MissingValue | None:
+    """Return the first open question that keeps the verdict Incomplete."""
+    report, code = opened.report, opened.row.code
+    if report.verdict != "incomplete":
+        return None
+    finding = next(finding for finding in report.at(Level.UNKNOWN) if finding.rule.worst in GRAVE)
+    if is_guess(finding):
+        text = finding.rule.title
+        url = reverse("plan-wizard", args=[code, step_of(finding.rule, opened.plan)])
+    else:
+        text = question_sentence(finding.subject, finding.missing or "")
+        url = PlanLinks(opened.plan, code).url(finding)
+    return MissingValue(text, is_in_today=False, url=url)

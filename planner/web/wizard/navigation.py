@@ -11,7 +11,7 @@ from planner.rules.report import GRAVE
 from planner.web.migration_refusals import migration_refusals
 from planner.web.wizard.differences import differences
 from planner.web.wizard.finding_steps import is_guess, open_findings, step_of
-from planner.web.wizard.steps import STEPS, Step
+from planner.web.wizard.steps import Step, steps_for
 
 FAULT_NOUNS = {  # worst first
     Level.BLOCKER: ("blocker", "blockers"),
@@ -28,31 +28,36 @@ class Stop(NamedTuple):
     note: str = ""
     level: Level | None = None
     is_done: bool = False
+    is_current: bool = False
 
 
 def navigation(step: Step, report: Report, unvisited: Sequence[Step] = ()) -> dict[str, Any]:
     """Return the template context for a step's place in the wizard."""
     plan = report.plan
-    index = STEPS.index(step)
-    earlier_steps = STEPS[:index]
-    later_steps = STEPS[index + 1 :]
-    answered_steps = [other for other in STEPS if other is not step and other not in unvisited]
-    worst_findings = [group[0] for group in open_findings(report)]
-    findings_by_slug = by_key((step_of(finding.rule, plan), finding) for finding in worst_findings)
-    stops = []
-    for other in STEPS:
-        findings = findings_by_slug.get(other.slug, [])
-        stops.append(_stop(other, plan, findings, is_answered=other in answered_steps))
+    index = steps_for(plan).index(step)
+    stops = step_bar(step, report, unvisited)
     return {
         "step": step,
-        "step_title": step.title_for(plan),
         "prompt": step.prompt_for(plan),
         "number": index + 1,
         "lesson": step.lesson_for(plan),
-        "previous": earlier_steps[-1] if earlier_steps else None,
-        "next": stops[index + 1] if later_steps else None,
+        "previous": stops[index - 1].step if index else None,
+        "next": stops[index + 1] if index + 1 < len(stops) else None,
         "stops": stops,
     }
+
+
+def step_bar(current: Step | None, report: Report, unvisited: Sequence[Step]) -> list[Stop]:
+    plan = report.plan
+    worst_findings = [group[0] for group in open_findings(report)]
+    findings_by_slug = by_key((step_of(finding.rule, plan), finding) for finding in worst_findings)
+    stops = []
+    for step in steps_for(plan):
+        findings = findings_by_slug.get(step.slug, [])
+        is_answered = step is not current and step not in unvisited
+        stop = _stop(step, plan, findings, is_answered=is_answered)
+        stops.append(stop._replace(is_current=step is current))
+    return stops
 
 
 def _stop(step: Step, plan: Plan, findings: Sequence[Finding], *, is_answered: bool) -> Stop:

@@ -26,7 +26,7 @@ from planner.web.wizard.outdated_form import OutdatedForm, read_outdated_form, r
 from planner.web.wizard.page import live_parts, render_live
 from planner.web.wizard.project import ProjectForm
 from planner.web.wizard.rebasing import rebase
-from planner.web.wizard.steps import FIRST, WITH_QUESTIONS, Step
+from planner.web.wizard.steps import BEFORE_LAST, FIRST, WITH_QUESTIONS, Step
 from planner.web.wizard.submission import destination, read_input, wants_to_save
 from planner.web.wizard.uploads import has_upload, start_from_upload
 
@@ -116,7 +116,7 @@ def _create(request: PageRequest, draft: Draft, plan: Plan, team: Team, key: str
         save_fix(request, draft, row)
     if key:
         _remember_visit(request, key, row)
-    return redirect(destination(request, row.code, draft.steps))
+    return redirect(destination(request, row, draft.steps))
 
 
 def _remember_visit(request: PageRequest, key: str, row: PlanRow) -> None:
@@ -135,7 +135,7 @@ def _render(
     if draft.plan:
         context |= StepFixes(context["checks"], report, terms, others=()).context(request)
     if len(draft.steps) == 1:
-        context |= navigation(FIRST, report, unvisited=WITH_QUESTIONS)
+        context |= navigation(FIRST, report, unvisited=BEFORE_LAST)
     if wants_fragment(request):
         return render_live(request, context)
     context |= {

@@ -8,7 +8,6 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_safe
 
-from planner.change_plan import change_plan
 from planner.designer.running_cluster import is_description
 from planner.documents.chapters.room_failures import room_conditions, room_outcomes
 from planner.rules.problems import problems
@@ -23,7 +22,7 @@ from planner.web.wizard.checks import checks_for
 from planner.web.wizard.fault_form import FaultForm
 from planner.web.wizard.guesses import guesses_context, save_answer
 from planner.web.wizard.health import mark_repaired, save_form
-from planner.web.wizard.missing_values import missing_values
+from planner.web.wizard.missing_values import decisive_question, missing_values
 from planner.web.wizard.navigation import navigation
 from planner.web.wizard.recommended import (
     apply_selection,
@@ -43,17 +42,17 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     """Show the result. A change plan shows its recommendations only with ``?recommended=1``."""
     opened = open_plan(request, code)
     plan = opened.plan
+    if plan.moves_from_hosts and ("task" in request.GET or "find" in request.GET):
+        return redirect(reverse("plan-wizard-migration", args=[code], query=request.GET))
     first_run.end(request, opened.row)
     context = _shared_context(request, opened)
     if is_description(plan):
         context |= assessment_context(request, opened)
         return _render(request, opened, "wizard/assessment.html", context)
-    if plan.moves_from_hosts:
-        return _migration_page(request, opened, context)
     wants_recommendations = "recommended" in request.GET or "selected" in request.GET
     if wants_recommendations or not plan.is_change:
         context |= recommended_context(request, opened)
-    context["has_steps"] = bool(change_plan(plan).tasks) or not plan.is_existing
+    context["refusals"] = migration_refusals(plan)
     context["misplaced_entries"] = list(misplaced_entries(opened))
     if not plan.is_change or context.get("lines"):
         return _render(request, opened, "wizard/build_plan.html", context)
@@ -63,27 +62,6 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         context |= upgrade_context(plan)
     context["has_no_fix"] = wants_recommendations
     return _render(request, opened, "wizard/change_plan.html", context)
-
-
-def _migration_page(
-    request: PageRequest, opened: OpenedPlan, context: dict[str, Any]
-) -> HttpResponse:
-    """Show the tasks above the design. A live update gets only the half that it changes."""
-    context["has_steps"] = True
-    context["is_task_update"] = bool(request.htmx) and "task" in request.GET
-    if not context["is_task_update"]:
-        context |= recommended_context(request, opened)
-        context["misplaced_entries"] = list(misplaced_entries(opened))
-    if request.htmx and "selected" in request.GET:
-        return _render(request, opened, "wizard/build_plan.html", context)
-    change = change_plan(opened.plan)
-    if not any(wave.vms for wave in change.vm_moves):
-        context["refusals"] = migration_refusals(opened.plan)
-        context["has_steps"] = not change.is_blocked
-        return _render(request, opened, "wizard/build_plan.html", context)
-    context |= tasks_context(request, opened)
-    context["missing_values"] = list(missing_values(request, opened))
-    return _render(request, opened, "wizard/migration.html", context)
 
 
 def _render(
@@ -100,6 +78,7 @@ def _shared_context(request: PageRequest, opened: OpenedPlan) -> dict[str, Any]:
         "row": opened.row,
         "plan": opened.plan,
         "report": opened.report,
+        "decisive_question": decisive_question(opened),
         "shows_marks": not opened.plan.is_existing,
         "editable": opened.editable,
         "checks": checks_for(LAST, opened.report),
@@ -131,8 +110,7 @@ def changes(request: PageRequest, code: UUID) -> HttpResponse:
         query = {"recommended": 1} if opened.plan.is_change else {}
         return redirect(reverse("plan-wizard-result", args=[code], query=query))
     if "preview" in request.POST:
-        fragment = "#design" if opened.plan.moves_from_hosts else ""
-        return redirect(selection_url(request, opened) + fragment)
+        return redirect(selection_url(request, opened))
     if is_description(opened.plan):
         return start_option(request, open_plan(request, code, for_team=True))
     saved = apply_selection(request, opened)

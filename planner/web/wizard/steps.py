@@ -34,13 +34,12 @@ class Prompt(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Step:
-    """A step of the wizard. The last one has no form.
+    """A step of the wizard. Migration and the last step have no form.
 
-    ``details`` is the path and the link text of the plan's page that edits the same subject in
-    full. ``drawn_upto`` makes the drawing fade what later steps decide. The step shows its
-    findings, and then the checks that have ``passed``. A running cluster is asked for with the
-    prompt ``today``, and a change to it with ``planned``. New comments are filed under the plan's
-    section ``comment_section``.
+    ``drawn_upto`` makes the drawing fade what later steps decide. The step shows its findings, and
+    then the checks that have ``passed``. A running cluster is asked for with the prompt ``today``,
+    and a change to it with ``planned``. New comments are filed under the plan's section
+    ``comment_section``.
     """
 
     slug: str
@@ -55,7 +54,6 @@ class Step:
     shows_certification: bool = False
     lesson: Lesson | None = None
     lesson_for_smb: Lesson | None = None
-    details: tuple[str, str] | None = None
     drawn_upto: str = ""
     comment_section: str = ""
 
@@ -117,7 +115,6 @@ STEPS = (
             "usually sized with one node down (N+1).",
             source("W-MAX"),
         ),
-        details=("requirements/", "Edit individual VMs"),
         drawn_upto="nodes",
     ),
     Step(
@@ -143,7 +140,6 @@ STEPS = (
             "DEP.",
             source("W-PCM"),
         ),
-        details=("servers/", "Edit individual nodes"),
         drawn_upto="nodes",
     ),
     Step(
@@ -166,7 +162,6 @@ STEPS = (
             "A VM can restart on another node only if that node can reach its disks.",
             source("W-CREQ"),
         ),
-        details=("storage/", "Edit storage and volumes"),
         drawn_upto="storage",
     ),
     Step(
@@ -198,7 +193,6 @@ STEPS = (
             "Bridging on each of them.",
             source("W-S2DHW"),
         ),
-        details=("networks/nics/", "Edit individual NICs"),
     ),
     Step(
         slug="addresses",
@@ -216,7 +210,6 @@ STEPS = (
         comment_section="networks",
         summary=summaries.addresses,
         passed=passed_checks.of_addresses,
-        details=("networks/", "Edit networks and addresses"),
     ),
     Step(
         slug="certification",
@@ -235,7 +228,6 @@ STEPS = (
             "and is fine for a lab.",
             source("S-POLICY"),
         ),
-        details=("servers/library/", "Use models from the hardware library"),
     ),
     Step(
         slug="build-plan",
@@ -248,3 +240,14 @@ BY_SLUG = {step.slug: step for step in STEPS}
 WITH_QUESTIONS = tuple(step for step in STEPS if step.form)
 FIRST = STEPS[0]
 LAST = STEPS[-1]
+MIGRATION = Step(slug="migration", title="Migration", summary=summaries.migration)
+BEFORE_LAST = (*WITH_QUESTIONS, MIGRATION)
+
+
+def steps_for(plan: Plan) -> tuple[Step, ...]:
+    return (*BEFORE_LAST, LAST) if plan.moves_from_hosts else STEPS
+
+
+def tasks_step(plan: Plan) -> Step:
+    """Return the step that lists a plan's tasks, and whose details schedule them."""
+    return MIGRATION if plan.moves_from_hosts else LAST

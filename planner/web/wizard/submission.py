@@ -3,13 +3,14 @@
 import re
 from collections.abc import Sequence
 from typing import Any
-from uuid import UUID
 
 from django.urls import reverse
+from django.utils.http import url_has_allowed_host_and_scheme
 
+from planner.models import Plan as PlanRow
 from planner.web.http import PageRequest
 from planner.web.recovered_input import take_input
-from planner.web.wizard.steps import STEPS, Step
+from planner.web.wizard.steps import LAST, Step, steps_for
 
 PREVIEWS = ("check", "add_size", "fix")  # the buttons that save nothing
 # The fields that are carried through a review or a question.
@@ -23,7 +24,7 @@ CARRIED = (
     "reviewed",
     "resize",
 )
-PATH_IN_PLAN = re.compile(r"(?:[a-z0-9-]+/)*")
+PATH_IN_PLAN = re.compile(r"(?:[a-z0-9-]+/)*(?:#download)?")
 
 
 def read_input(request: PageRequest) -> dict[str, Any]:
@@ -41,9 +42,10 @@ def wants_to_save(request: PageRequest) -> bool:
     )
 
 
-def destination(request: PageRequest, code: UUID, steps: Sequence[Step]) -> str:
+def destination(request: PageRequest, row: PlanRow, steps: Sequence[Step]) -> str:
     """Return the page that the selected button leads to, which is the next step by default."""
-    plan_url = reverse("plan", args=[code])
+    code = row.code
+    plan_url = row.get_absolute_url()
     if "apply_fix" in request.POST:
         if len(steps) == 1:
             return plan_url + steps[0].path
@@ -53,7 +55,11 @@ def destination(request: PageRequest, code: UUID, steps: Sequence[Step]) -> str:
         origin = "workload" if len(steps) == 1 else "wizard"
         return reverse("plan-requirements-import", args=[code], query={"from": origin})
     path = request.POST.get("goto")
-    if path is None or not PATH_IN_PLAN.fullmatch(path):
-        next_step = STEPS[STEPS.index(steps[-1]) + 1]
-        path = next_step.path
-    return plan_url + path
+    if path is not None and PATH_IN_PLAN.fullmatch(path):
+        return plan_url + path
+    if path and path.startswith("/") and url_has_allowed_host_and_scheme(path, allowed_hosts=None):
+        return path
+    if len(steps) > 1:
+        return plan_url + LAST.path
+    all_steps = steps_for(row.document)
+    return plan_url + all_steps[all_steps.index(steps[0]) + 1].path

@@ -4,6 +4,7 @@ from collections import Counter
 from typing import NamedTuple
 
 from planner.analysis.capacity.usable_storage import usable_storage_gib
+from planner.change_plan.build_obstacle import is_refused
 from planner.core.formatting import (
     TIMES,
     choice,
@@ -16,15 +17,19 @@ from planner.core.formatting import (
 )
 from planner.core.grouping import common
 from planner.core.guessed_hardware import guessed_volumes
+from planner.core.kept_hosts import kept_hosts
 from planner.core.labels import SHORT_VERSIONS, version_name
 from planner.core.plan import Plan
 from planner.core.rooms import mirror_array, rooms_of
 from planner.designer.nic_cards import has_like_nics
 from planner.schema import Node
+from planner.vm_moves.choices import chosen_method, source_platform
+from planner.vm_moves.methods import METHODS
 from planner.web.wizard.certification import models_of
 
 NOT_SET = "Not set"
 MAX_SIZES = 2  # of node, in one line
+SOURCES = {"vmware": "From VMware", "hyper_v": "From Hyper-V", "other": "From other hosts"}
 SHORT_NAMES = {"storage_spaces_direct": "S2D", "fibre_channel": "FC", "sas": "SAS", "smb": "SMB"}
 
 
@@ -156,3 +161,13 @@ def certification(plan: Plan) -> Summary:
     )
     line = _join(f"{certified} of {pluralize(total, 'model')} certified", *other_counts)
     return Summary(brief, line, is_open=True)
+
+
+def migration(plan: Plan) -> Summary:
+    """Sum up a migration without planning its tasks, which is too slow for a live check."""
+    if is_refused(plan):
+        return Summary("Not possible", "Not possible as planned", is_open=True)
+    source = SOURCES[source_platform(plan)]
+    kept_count = len(kept_hosts(plan))
+    kept = pluralize(kept_count, "kept host") if kept_count else ""
+    return Summary(source, _join(f"{source} with {METHODS[chosen_method(plan)].title}", kept))

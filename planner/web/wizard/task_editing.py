@@ -15,7 +15,6 @@ from planner.change_plan import ChangePlan, Task, change_plan
 from planner.change_plan.editing import ForbiddenMoveError, move_task, with_suggestions
 from planner.core.caching import copy_cached
 from planner.core.plan import Plan
-from planner.models import Action
 from planner.schema import OwnWork
 from planner.services.plans.started_waves import started_turns
 from planner.services.plans.stored_plan import snapshot
@@ -30,8 +29,8 @@ from planner.web.plan_access import (
 )
 from planner.web.stale_work import SeenRevision, current_form
 from planner.web.wizard.migration_form import MigrationForm
+from planner.web.wizard.steps import tasks_step
 from planner.web.wizard.task_forms import TaskForm
-from planner.web.wizard.window_form import WindowForm
 
 ROUTES_BY_ORIGIN = {"move": "plan-move", "costs": "plan-proposal-costs"}
 NEIGHBOR_CHANGED = (
@@ -40,43 +39,43 @@ NEIGHBOR_CHANGED = (
 )
 
 
-def tasks_url(code: UUID, **query: str) -> str:
+def tasks_url(opened: OpenedPlan, **query: str) -> str:
     given = {name: value for name, value in query.items() if value}
-    return reverse("plan-wizard-result", args=[code], query=given)
+    return reverse("plan-wizard", args=[opened.row.code, tasks_step(opened.plan).slug], query=given)
 
 
 @recoverable_form_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def page(request: PageRequest, code: UUID, form_class: type[TaskForm]) -> HttpResponse:
-    opened = open_plan(request, code, Action.EDIT)
+    opened = open_plan(request, code)
     is_post = request.method == "POST"
-    if not is_post and not opened.editable:
+    if not (is_post or opened.editable or form_class is MigrationForm):
         raise Http404
     if not _applies(form_class, opened.plan):
-        return redirect(tasks_url(code))
+        return redirect(tasks_url(opened))
 
     def build_form(data: QueryDict | None, *, query: QueryDict, plan: Plan) -> TaskForm:
         return form_class(data, query=query, plan=plan)
 
     form = current_form(request, opened, build_form)
     if form is None:
-        return redirect(tasks_url(code))
+        return redirect(tasks_url(opened))
     if is_post and save_form(request, opened, form):
-        return redirect(_back_url(request, code, form.task_key))
-    back_url = _back_url(request, code, form.task_key or form.initial["after"] or "")
+        return redirect(_back_url(request, opened, form.task_key))
+    back_url = _back_url(request, opened, form.task_key or form.initial["after"] or "")
     return render_form(request, opened, form, back_url)
 
 
 def _applies(form_class: type[TaskForm], plan: Plan) -> bool:
     if form_class is MigrationForm:
         return plan.moves_from_hosts
-    return plan.has_tasks or (form_class is WindowForm and not plan.is_existing)
+    return plan.has_tasks
 
 
-def _back_url(request: PageRequest, code: UUID, task_key: str) -> str:
+def _back_url(request: PageRequest, opened: OpenedPlan, task_key: str) -> str:
     if route := ROUTES_BY_ORIGIN.get(request.GET.get("from", "")):
-        return reverse(route, args=[code])
-    return tasks_url(code, task=task_key)
+        return reverse(route, args=[opened.row.code])
+    return tasks_url(opened, task=task_key)
 
 
 @plan_page
@@ -94,7 +93,7 @@ def order(request: PageRequest, code: UUID) -> HttpResponse:
         _regroup(request, opened, seen.plan.work)
     elif (direction := request.POST.get("move", "")) in ("earlier", "later"):
         return _move(request, opened, seen, direction)
-    return redirect(tasks_url(code))
+    return redirect(tasks_url(opened))
 
 
 def _regroup(request: PageRequest, opened: OpenedPlan, work: OwnWork) -> None:
@@ -113,16 +112,16 @@ def _move(
     request: PageRequest, opened: OpenedPlan, seen: SeenRevision, direction: str
 ) -> HttpResponse:
     """Show the task that now stops more VMs, or else keep the focus for the next move."""
-    code, change = opened.row.code, change_plan(opened.plan)
+    change = change_plan(opened.plan)
     seen_key = request.POST.get("key", "")
     task = change.find(seen.follow(seen_key) or "")
     if task is None:
         messages.error(request, f"Nothing was moved. {seen.loss(seen_key)}")
-        return redirect(tasks_url(code))
+        return redirect(tasks_url(opened))
     seen_neighbor = _neighbor_key(change_plan(seen.plan), seen_key, direction)
     if seen.follow(seen_neighbor) != _neighbor_key(change, task.key, direction):
         messages.error(request, NEIGHBOR_CHANGED)
-        return redirect(tasks_url(code, task=task.key))
+        return redirect(tasks_url(opened, task=task.key))
     try:
         moved = move_task(
             opened.plan,
@@ -132,7 +131,7 @@ def _move(
         )
     except ForbiddenMoveError as error:
         messages.error(request, f"The task was not moved. {error}")
-        return redirect(tasks_url(code, task=task.key))
+        return redirect(tasks_url(opened, task=task.key))
     message, level = f"“{task.title}” was moved {direction}.", messages.SUCCESS
     if worse := _with_more_downtime(change, change_plan(moved)):
         message += f" {ChangePlan(tasks=worse).downtime_statement}"
@@ -141,8 +140,8 @@ def _move(
     if (stored := snapshot(opened.row)) == moved:  # The next page needs the same simulation.
         copy_cached(change_plan, moved, stored)
     if worse:
-        return redirect(tasks_url(code, task=worse[0].key))
-    return redirect(tasks_url(code, task=task.key, moved=direction if is_saved else ""))
+        return redirect(tasks_url(opened, task=worse[0].key))
+    return redirect(tasks_url(opened, task=task.key, moved=direction if is_saved else ""))
 
 
 def _neighbor_key(change: ChangePlan, key: str, direction: str) -> str:

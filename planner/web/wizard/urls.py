@@ -3,7 +3,9 @@
 from django.urls import path
 
 from planner.web.wizard import (
+    dates,
     migration_form,
+    migration_step,
     new_cluster,
     result,
     task_editing,
@@ -13,11 +15,11 @@ from planner.web.wizard import (
     vm_volumes,
     wave_editing,
 )
-from planner.web.wizard.window_form import WindowForm
 
 urlpatterns = [
     path("wizard/", views.all_steps, name="plan-wizard-all"),
     path("wizard/build-plan/", result.page, name="plan-wizard-result"),
+    path("wizard/migration/", migration_step.page, name="plan-wizard-migration"),
     path("changes/", result.changes, name="plan-changes"),
     path("health/", result.health, name="plan-health"),
     path("upgrade-method/", upgrade_method.page, name="plan-upgrade-method"),
@@ -41,12 +43,7 @@ urlpatterns = [
         {"form_class": task_forms.OmissionForm},
         name="plan-tasks-omit",
     ),
-    path(
-        "tasks/window/",
-        task_editing.page,
-        {"form_class": WindowForm},
-        name="plan-tasks-window",
-    ),
+    path("tasks/window/", dates.page, name="plan-tasks-window"),
     path(
         "tasks/rate/",
         task_editing.page,

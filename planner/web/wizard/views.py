@@ -20,6 +20,7 @@ from planner.services.plans.designing import is_committed, other_clusters
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import ClosedOptionError
 from planner.web.http import PageRequest, wants_fragment
+from planner.web.navigation import path_for_readers
 from planner.web.plan_access import OpenedPlan, open_plan, recoverable_form_page, version_seen
 from planner.web.wizard import first_run, saving
 from planner.web.wizard.draft import Draft
@@ -53,7 +54,7 @@ def _handle_steps(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step
     if not opened.editable:
         if request.method == "POST":  # ``open_plan`` has already refused those who may not edit
             raise ClosedOptionError
-        return redirect(opened.row)
+        return redirect(opened.row.get_absolute_url() + path_for_readers(steps[0]))
     first_run.visit(request, opened.row, steps)
     draft, conflict, outdated = _read_draft(request, opened, steps)
     if outdated and request.htmx:
@@ -71,7 +72,7 @@ def _handle_steps(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step
         if is_unchanged and "as_option" not in request.POST:
             if fix:
                 save_fix(request, draft, opened.row)
-            return redirect(destination(request, opened.row.code, steps))
+            return redirect(destination(request, opened.row, steps))
         review = Review(request, opened, draft, draft.answers, draft.plan)
         return _save_or_ask(request, review, fix)
     return _render(request, opened, draft, context)
@@ -140,7 +141,7 @@ def _save_or_ask(request: PageRequest, review: Review, fix: StepFix | None) -> H
         return _render(request, opened, draft, {})
     if fix:
         save_fix(request, draft, row)
-    return redirect(destination(request, row.code, draft.steps))
+    return redirect(destination(request, row, draft.steps))
 
 
 def _render(

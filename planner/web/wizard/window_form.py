@@ -1,8 +1,10 @@
 """The form for when work can be done: the client's window, closed dates and public holidays."""
 
 from dataclasses import asdict, replace
+from typing import cast
 
 from django import forms
+from django.http import QueryDict
 from django.utils import timezone
 
 from planner.core.closed_dates import calendar_faults
@@ -11,9 +13,19 @@ from planner.core.maintenance_window import WEEKDAYS, window_faults
 from planner.core.typed_times import read_hours, read_time_of_day
 from planner.models import Team
 from planner.schema import MaintenanceWindow, OwnWork
+from planner.schema.work import MAX_CLOSED_DATES
 from planner.services.teams.holidays import default_region
-from planner.web.forms.calendar_fields import closed_dates_field, holidays_field, show_closed_dates
-from planner.web.forms.fields import DayField, ParsedField, show_number
+from planner.web.forms.fields import DayField, ParsedField, labeled_errors, show_number
+from planner.web.forms.holiday_fields import ask_for_holidays, clean_holidays
+from planner.web.wizard.closed_periods import (
+    PeriodForm,
+    PeriodTexts,
+    as_former_text,
+    merge_rows,
+    posted_rows,
+    read_periods,
+    stored_rows,
+)
 from planner.web.wizard.task_forms import TaskForm
 
 MISSING = {
@@ -22,55 +34,34 @@ MISSING = {
     "hours": "Enter the length of the window.",
 }
 WINDOW_FIELDS = (*MISSING, "first_day", "holds_all_work", "holds_waves")
-CLOSED_DAYS = "No work is scheduled on closed dates or public holidays."
+FORMER_FORM = (
+    "Closed dates: Clusterwright was updated while this page was open, and nothing was saved. Your "
+    "text is shown below. Enter each period in a row, and save again."
+)
 
 
 class WindowForm(TaskForm):
-    heading = "Maintenance window and closed dates"
-    introduction = (
-        "Tasks that stop VMs or reduce redundancy are grouped into the client's windows, in their "
-        f"order. {CLOSED_DAYS} You can enter those without a window."
-    )
-    save_label = "Save window and dates"
-    saved_message = "Maintenance window and closed dates saved."
+    saved_message = "Dates saved."
     deleted_message = "Maintenance window removed."
 
     days = forms.MultipleChoiceField(
-        label="Days of the window",
+        label="Maintenance window",
         required=False,
         choices=[(day, day.capitalize()) for day in WEEKDAYS],
         widget=forms.CheckboxSelectMultiple,
     )
-    starts = ParsedField(
-        read=read_time_of_day,
-        label="Start time",
-        required=False,
-        help_text="Examples: 22:00 or 10 PM.",
-    )
-    hours = ParsedField(
-        read=read_hours,
-        label="Length in hours",
-        required=False,
-        help_text="A quarter of each window stays free for a rollback.",
-    )
-    first_day = DayField(
-        label="Earliest date",
-        required=False,
-        help_text="The first window is on or after this date. The tasks also follow the "
-        "proposal's start and delivery. Without either, windows are numbered.",
-    )
+    starts = ParsedField(read=read_time_of_day, label="Starts at", required=False)
+    hours = ParsedField(read=read_hours, label="Hours", required=False)
+    first_day = DayField(label="Not before", required=False)
     holds_all_work = forms.BooleanField(
         label="Do all work on running servers in the window",
         required=False,
-        help_text="This includes checks and other tasks without downtime. Only building a new "
-        "cluster and preparing VMs for conversion remain in business hours.",
     )
     holds_waves = forms.BooleanField(label="Do live migrations in the window too", required=False)
-    closed = closed_dates_field()
-    holidays = holidays_field("These apply at the client's site.")
 
     def set_up(self) -> None:
-        self.initial.update(closed=show_closed_dates(self.work.closed), holidays=self.work.holidays)
+        self._ask_for_periods()
+        ask_for_holidays(self, self.work.holidays)
         has_tasks = self.plan.has_tasks or self.change.tasks
         if window := self.work.window:
             self.initial.update(asdict(window), hours=show_number(window.hours or 0))
@@ -78,28 +69,63 @@ class WindowForm(TaskForm):
             if not (has_tasks or window.holds_all_work):
                 del self.fields["holds_all_work"]
         elif not has_tasks:
-            self.heading, self.introduction = "Closed dates and public holidays", CLOSED_DAYS
-            self.save_label, self.saved_message = "Save dates", "Closed dates saved."
             for name in WINDOW_FIELDS:
                 del self.fields[name]
         if not (window and window.holds_waves):  # It is for migrations from version 1.4.0.
             self.fields.pop("holds_waves", None)
 
+    def _ask_for_periods(self) -> None:
+        """Add the rows. A form from version 1.5.0 has a text instead, which is not interpreted."""
+        rows = stored_rows(self.work.closed)
+        self.former_text = self.data.get("closed", "").strip()
+        if self.former_text.split() == as_former_text(self.work.closed).split():
+            self.former_text = ""
+        elif "closed" in self.data and not self.former_text:
+            rows = []
+        if "closed_from" in self.data:
+            rows = posted_rows(cast(QueryDict, self.data))
+        self.periods = [
+            PeriodForm(number, row) for number, row in enumerate(rows or [PeriodTexts()], start=1)
+        ]
+        if "add_period" in self.data:
+            self.periods[-1].fields["closed_from"].widget.attrs["autofocus"] = True
+
+    def merge_lists(self, data: QueryDict, seen: OwnWork) -> None:
+        if "closed_from" in data:
+            merge_rows(data, seen.closed, self.work.closed)
+        elif data.get("closed", "").split() == as_former_text(seen.closed).split():
+            data.pop("closed", None)
+
+    def is_valid(self) -> bool:
+        return super().is_valid() and all(period.is_valid() for period in self.periods)
+
+    @property
+    def corrections(self) -> list[tuple[str, str]]:
+        """Return each error with the HTML ID of its field, which is empty for a general error."""
+        corrections = [("", str(error)) for error in self.non_field_errors()]
+        for field in self:
+            corrections += [(field.auto_id, error) for error in labeled_errors(field)]
+        for period in self.periods:
+            for field in period:
+                for error in labeled_errors(field):
+                    corrections.append((field.auto_id, f"Closed period {period.number}, {error}"))
+        return corrections
+
     def suggest_defaults(self, team: Team) -> None:
         if not (self.work.window or self.work.closed or self.work.holidays):
-            self.initial["holidays"] = default_region(team)
+            ask_for_holidays(self, default_region(team))
 
     def clean(self) -> None:
         if any(self.data.get(name, "").strip() for name in WINDOW_FIELDS if name in self.fields):
             self._check_window()
+        clean_holidays(self)
+        if self.former_text and "closed_from" not in self.data:
+            self.add_error(None, FORMER_FORM)
         work = self.save_in(OwnWork())
-        for place, fault in calendar_faults(work):
-            match place:
-                case ("closed", int(index), str(field)):
-                    subject = f"The {field.replace('_', ' ')} of “{work.closed[index].name}”"
-                    self.add_error("closed", f"{subject} {fault}.")
-                case (str(field),):
-                    self.add_error(field, f"{self.fields[field].label} {fault}.")
+        if len(work.closed) > MAX_CLOSED_DATES:
+            self.add_error(None, f"Closed dates can have at most {MAX_CLOSED_DATES} periods.")
+        for _, fault in calendar_faults(work):  # The fields have found all other faults.
+            self.add_error(None, f"Closed dates {fault}.")
         first_day = self.cleaned_data.get("first_day")
         if first_day and first_day < timezone.localdate():
             self.warning = (
@@ -132,8 +158,8 @@ class WindowForm(TaskForm):
         return replace(
             work,
             window=self._window(),
-            closed=self.cleaned_data.get("closed", ()),
-            holidays=self.cleaned_data.get("holidays"),
+            closed=read_periods(self.periods),
+            holidays=self.cleaned_data["holidays"] or None,
         )
 
     def delete_from(self, work: OwnWork) -> OwnWork:

@@ -35,7 +35,7 @@ from planner.web.wizard.vm_totals import (
 )
 
 USUAL_RATES = (0, 5, 10, 20)  # of growth, in percent per year
-MAX_ROWS = 12  # longer lists are edited on the Requirements page
+MAX_ROWS = 12  # longer lists are edited under Each VM
 COLUMNS = {
     "count": quantities.VM_COUNT.between(0, MAX_VMS),
     "vcpus": quantities.VCPUS,

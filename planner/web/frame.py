@@ -1,0 +1,162 @@
+"""The frame around every page of a plan: its header, its second row and a step's details."""
+
+from collections.abc import Iterable
+from functools import cached_property
+from typing import NamedTuple
+
+from django.urls import ResolverMatch
+
+from planner.models import Action, Plan as PlanRow
+from planner.services.offers.storing import current_offer
+from planner.services.permissions import allowed_actions, is_member
+from planner.services.plans.verdicts import report_of
+from planner.web.http import PageRequest
+from planner.web.navigation import COMMENTS, PROPOSAL, SHARE, Page, areas_of, trail_to
+from planner.web.project_options import ProjectOption, project_options
+from planner.web.wizard import first_run
+from planner.web.wizard.navigation import Stop, step_bar
+
+# URL arguments that name a page that every plan has, as opposed to a record of one plan.
+PAGE_ARGUMENTS = {"code", "page", "slug", "tab"}
+EDIT_ONLY = ("plan-requirements-import", "plan-servers-library")
+MAX_UNFOLDED_LETTERS = 24  # in the titles of the details that fit on a phone
+
+
+class Link(NamedTuple):
+    title: str
+    url: str
+    goto: str  # where a step of the wizard goes after it has saved
+    current: str  # the value of aria-current, or "" for the other pages
+    comment_count: int = 0
+
+
+class Frame:
+    """Knows where in a project a request is, and where the user can go from there.
+
+    ``row`` is the plan in the URL, and ``loaded_row`` is the plan that the view loaded. They differ
+    on the proposal's pages, which load the project's first plan whichever option the user is in.
+    A page that can be opened from several others keeps the frame of its ``origin_url``.
+    """
+
+    def __init__(
+        self, request: PageRequest, match: ResolverMatch, loaded_row: PlanRow, origin_url: str
+    ) -> None:
+        self.request = request
+        self.match = match
+        self.route = match.url_name
+        self.loaded_row = loaded_row
+        self.is_guest = not is_member(loaded_row)
+        self.viewers = vars(loaded_row).get("viewers", ())
+        self.plan = loaded_row.document
+        self.root = self.row.get_absolute_url()
+        self.path = request.path.removeprefix(self.root)
+        self.areas = tuple(filter(self._is_offered, areas_of(self.plan)))
+        self.trail = trail_to((origin_url or request.path).removeprefix(self.root), self.areas)
+        self.area = self.trail[0]
+        self.page = self.trail[-1]
+        self.step_page = next((page for page in self.trail if page.step), None)
+
+    @cached_property
+    def rows(self) -> list[PlanRow]:
+        """Return the project's plans that the user may switch to. Guests get only their own."""
+        row = self.loaded_row
+        if self.is_guest or not (row.letter or row.cluster or row.is_today):
+            return [row]
+        rows = PlanRow.objects.visible_to(self.request.user).of_project(row)
+        return list(rows.select_related("project").order_by("letter", "pk"))
+
+    @cached_property
+    def row(self) -> PlanRow:
+        code = self.match.kwargs["code"]
+        return next((row for row in self.rows if row.code == code), self.loaded_row)
+
+    @cached_property
+    def is_editable(self) -> bool:
+        return Action.EDIT in allowed_actions(self.loaded_row) and not self.row.is_closed
+
+    def _is_offered(self, page: Page) -> bool:
+        if (page.for_team and self.is_guest) or (page.for_editors and not self.is_editable):
+            return False
+        return page.when(self.plan)
+
+    def _link(self, page: Page) -> Link:
+        current = ""
+        if page in self.trail:
+            current = "page" if page is self.page and page.path == self.path else "true"
+        comment_count = sum(self.loaded_row.open_comments.values()) if page is COMMENTS else 0
+        return Link(page.title, self.root + page.path, page.path, current, comment_count)
+
+    def _links(self, pages: Iterable[Page]) -> list[Link]:
+        return [self._link(page) for page in pages if page is self.page or self._is_offered(page)]
+
+    @property
+    def area_links(self) -> list[Link]:
+        return self._links(self.areas)
+
+    @property
+    def share_link(self) -> Link:
+        return self._link(SHARE)
+
+    @cached_property
+    def page_links(self) -> list[Link]:
+        """Return the second row of an area other than Design."""
+        return self._links(page for page in self.area.pages if not (page.step or page is SHARE))
+
+    @cached_property
+    def detail_links(self) -> list[Link]:
+        return self._links(self.step_page.pages) if self.step_page else []
+
+    @property
+    def folds_details(self) -> bool:
+        return sum(len(link.title) for link in self.detail_links) > MAX_UNFOLDED_LETTERS
+
+    @property
+    def stops(self) -> list[Stop]:
+        """Return the step bar for the saved plan, whose report is cached."""
+        step = self.step_page.step if self.step_page else None
+        unvisited = first_run.unvisited(self.request, self.row)
+        return step_bar(step, report_of(self.loaded_row, self.plan), unvisited)
+
+    @property
+    def downloads_proposal(self) -> bool:
+        return self.area is PROPOSAL and current_offer(self.loaded_row) is not None
+
+    def url_in(self, other: PlanRow) -> str:
+        """Return the URL of this page in another option, or else of the nearest page it has."""
+        is_shared = self.match.kwargs.keys() <= PAGE_ARGUMENTS and self.request.method != "POST"
+        if other.is_closed and self.route in EDIT_ONLY:
+            path = (self.step_page or self.area).path
+        elif is_shared and self.page is not self.step_page:  # Tasks differ between the options.
+            path = self.path
+        else:
+            path = self.page.path
+        return other.get_absolute_url() + path
+
+    @cached_property
+    def option_links(self) -> list[tuple[ProjectOption, str]]:
+        """Return this page of each option or cluster, if there are several to choose from."""
+        if self.row.is_today:
+            return []
+        options = project_options(self.rows, is_guest=self.is_guest)
+        if len(options) < 2:
+            return []
+        return [(option, self.url_in(option.row)) for option in options]
+
+    @property
+    def option(self) -> ProjectOption:
+        return next(option for option, _ in self.option_links if option.row == self.row)
+
+    @cached_property
+    def state_links(self) -> list[Link]:
+        """Return this page of Today and of a planned change, if the project has both."""
+        today = next((row for row in self.rows if row.is_today), None)
+        planned: PlanRow | None = self.row
+        if self.row.is_today:
+            planned = next((row for row in self.rows if not (row.is_today or row.is_closed)), None)
+        if not (today and planned):
+            return []
+        links = []
+        for title, row in (("Today", today), ("Planned", planned)):
+            url = self.url_in(row)
+            links.append(Link(title, url, url, "true" if row == self.row else ""))
+        return links

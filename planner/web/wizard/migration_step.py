@@ -1,0 +1,40 @@
+"""The wizard's Migration step, which lists the tasks that bring the VMs to the new cluster."""
+
+from uuid import UUID
+
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_safe
+
+from planner.change_plan import change_plan
+from planner.web.http import PageRequest
+from planner.web.migration_refusals import migration_refusals
+from planner.web.plan_access import open_plan, plan_page
+from planner.web.wizard import first_run
+from planner.web.wizard.missing_values import missing_values
+from planner.web.wizard.navigation import navigation
+from planner.web.wizard.steps import MIGRATION
+from planner.web.wizard.tasks import tasks_context
+
+
+@plan_page
+@require_safe
+def page(request: PageRequest, code: UUID) -> HttpResponse:
+    opened = open_plan(request, code)
+    plan = opened.plan
+    if not plan.moves_from_hosts:
+        return redirect("plan-wizard-result", code)
+    first_run.visit(request, opened.row, [MIGRATION])
+    change = change_plan(plan)
+    context = {
+        **navigation(MIGRATION, opened.report, first_run.unvisited(request, opened.row)),
+        "row": opened.row,
+        "plan": plan,
+        "editable": opened.editable,
+        "refusals": migration_refusals(plan),
+        "work": change,
+    }
+    if any(wave.vms for wave in change.vm_moves):
+        context |= tasks_context(request, opened)
+        context["missing_values"] = list(missing_values(request, opened))
+    return render(request, "wizard/migration.html", context)
