@@ -83,6 +83,14 @@ class Draft:
         plan = Draft(self.steps, self.base, self._sent, self.before.others).plan
         return None if plan == self.plan else plan
 
+    def retyped(self, plan: Plan) -> Plan | None:
+        """Return the changed ``plan`` with the former text typed into each edited field again."""
+        former_texts = {}
+        for form, name in self.changed_fields:
+            field = name.removesuffix("_other")
+            former_texts[field] = form.initial_texts[field]
+        return Draft(self.steps, plan, former_texts, self.before.others).plan
+
     @cached_property
     def _result(self) -> tuple[Answers | None, Plan | None]:
         """Validate the forms and design the plan, once. This also adds the errors to the forms."""

@@ -54,12 +54,26 @@ class Review:
     plan: Plan
 
     @cached_property
+    def is_relied_on(self) -> bool:
+        return bool(current_offer(self.opened.row)) or is_committed(self.opened.row)
+
+    @cached_property
     def has_nothing_to_lose(self) -> bool:
         """Return whether the change replaces no entered value, and nobody relies on the design."""
-        row = self.opened.row
-        if current_offer(row) or is_committed(row):
+        return not (self.is_relied_on or replaces_entered_values(self.opened.plan, self.plan))
+
+    @property
+    def is_anything_at_stake(self) -> bool:
+        """Return whether people rely on the design, or a value besides the edited ones is lost.
+
+        A value is lost if typing the former answers again would not bring it back.
+        """
+        if self.is_relied_on or any(is_committed(option.row) for option in self.options):
+            return True
+        if self.has_nothing_to_lose:
             return False
-        return not replaces_entered_values(self.opened.plan, self.plan)
+        restored = self.draft.retyped(self.plan)
+        return restored is None or replaces_entered_values(self.opened.plan, restored)
 
     @cached_property
     def phrases(self) -> list[str]:
@@ -126,12 +140,11 @@ class Review:
         is_fresh_option = "new_option" in self.request.POST and self.opened.row.version == 1
         if self.is_for_option or is_fresh_option:
             return self.opened.edits_for_team and bool(self.options)
-        if self.has_nothing_to_lose and not self.options:
+        if not self.is_anything_at_stake:
             return False
         changed = self.answers.changed_from(self.draft.before)
         summary = summarize_change((), self.opened.row, self.preview, priced_for=None)
-        is_relied_on = current_offer(self.opened.row) or is_committed(self.opened.row)
-        is_redesign = bool(changed & REDESIGNS) or ("vms" in changed and is_relied_on)
+        is_redesign = bool(changed & REDESIGNS) or ("vms" in changed and self.is_relied_on)
         is_worse = summary.findings.new_levels or summary.findings.spread
         has_effects = summary.hardware or summary.licenses or summary.design
         return bool(
