@@ -181,6 +181,20 @@ def _corrections(node: Node, former: OldHost, host: OldHost) -> dict[Names, Any]
     return values
 
 
+def with_planned_memory(plan: Plan, host_name: str, memory_gib: float | None) -> Plan:
+    """Upgrade a kept host's memory to this amount. None removes the upgrade."""
+    for host, node in kept_hosts(plan):
+        if host.name == host_name and host.memory_gib:
+            planned_gib = max(memory_gib or 0, host.memory_gib)
+            owned_gib = host.memory_gib if planned_gib > host.memory_gib else None
+            values: dict[Names, Any] = {
+                ("memory_gib",): planned_gib,
+                ("owned_memory_gib",): owned_gib,
+            }
+            return _with_values(plan, node, values)
+    return plan
+
+
 def as_new_server(plan: Plan, node: Node, template: Node | None) -> Plan:
     """Make a node like the other new servers, or leave it to the designer if there are none."""
     plan = _with_other_server(plan, node)

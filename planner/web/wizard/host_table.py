@@ -7,13 +7,14 @@ from typing import Any, get_args
 from planner.change_plan.new_cluster.old_hosts import cause_on_hosts
 from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.core import quantities
-from planner.core.formatting import choice, join_names, pluralize
+from planner.core.formatting import choice, gib, join_names, pluralize
 from planner.core.grouping import by_key
 from planner.core.kept_hosts import kept_hosts, needs_boot_drives
 from planner.core.labels import SHORT_VERSIONS
 from planner.core.name_ranges import name_ranges, natural_sorted
+from planner.core.ownership import added_memory_gib
 from planner.core.plan import VERSIONS, Plan
-from planner.designer.host_nodes import ANY_NODE
+from planner.designer.host_nodes import ANY_NODE, with_planned_memory
 from planner.designer.questions import old_hosts
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
@@ -52,6 +53,12 @@ AFTERWARD = Choice("Afterward", (Option(RETIRED, "Retired"), Option(NODE, "Becom
 BOOT_CHOICES = [(device, choice(device, "OldHost.boot_device")) for device in get_args(BootDevice)]
 REUSE_COLUMNS = (
     Column("afterward", AFTERWARD, "m", RETIRED, "Afterward"),
+    Column(
+        "planned_memory",
+        AmountField("Afterward (GiB)", quantities.NODE_MEMORY),
+        "s",
+        plain_label="Memory afterward",
+    ),
     Column("boot", select("Boot device", [("", NOT_KNOWN), *BOOT_CHOICES]), "m"),
 )
 
@@ -61,7 +68,14 @@ class HostTable(RowTable):
 
     def __init__(self, form: StepForm) -> None:
         self.hosts = form.answers.hosts
-        groups = list(by_key((tuple(_cells(host).values()), host) for host in self.hosts).values())
+        upgrades = {
+            host.name: node.memory_gib
+            for host, node in kept_hosts(form.plan)
+            if added_memory_gib(node)
+        }
+        cells = {host.name: _cells(host, upgrades.get(host.name)) for host in self.hosts}
+        hosts_by_cells = by_key((tuple(cells[host.name].values()), host) for host in self.hosts)
+        groups = list(hosts_by_cells.values())
         self.hosts_by_row = dict(enumerate(groups[:MAX_ROWS], 1))
         self.entered_by_row = self.hosts_by_row
         self.unlisted_hosts = [host for group in groups[MAX_ROWS:] for host in group]
@@ -69,7 +83,7 @@ class HostTable(RowTable):
         is_esxi = source_platform(form.plan) == "vmware"
         self.hint = HINT if is_esxi else f"{HINT} {DOMAIN_HINT}"
         stored_rows = [
-            {"names": _names_cell(group), **_cells(group[0])} for group in groups[:MAX_ROWS]
+            {"names": _names_cell(group), **cells[group[0].name]} for group in groups[:MAX_ROWS]
         ]
         columns = COLUMNS if is_esxi else (*COLUMNS, *HYPER_V_COLUMNS)
         super().__init__(form, "host", (*columns, *REUSE_COLUMNS), stored_rows, max_rows=MAX_ROWS)
@@ -101,9 +115,30 @@ class HostTable(RowTable):
             except AnswersError as error:
                 self.form.add_error(self.field(key, "names"), error.message)
             checked_hosts += hosts_by_row[key]
+            self._check_planned_memory(key)
         self.entered_by_row = hosts_by_row
         listed = [host for group in hosts_by_row.values() for host in group]
         self.hosts = old_hosts.with_default_names([*listed, *self.unlisted_hosts])
+
+    def _check_planned_memory(self, key: int) -> None:
+        cells = self.values(key)
+        is_edited = cells["afterward"] == NODE and "planned_memory" in self.changed_columns(key)
+        if not (is_edited and cells["planned_memory"]):
+            return
+        field = self.field(key, "planned_memory")
+        if not cells["memory"]:
+            self.form.add_error(field, "Enter the memory that the host has today too")
+        elif cells["planned_memory"] < cells["memory"]:
+            message = f"Enter at least today's {gib(cells['memory'])}, or leave this empty"
+            self.form.add_error(field, message)
+
+    def with_planned_memory(self, plan: Plan) -> Plan:
+        """Order the memory that the edited rows add to their kept hosts."""
+        row_keys = [key for key, hosts in self.entered_by_row.items() for _ in hosts]
+        for key, host in zip(row_keys, self.hosts, strict=False):
+            if {"planned_memory", "names"}.intersection(self.changed_columns(key)):
+                plan = with_planned_memory(plan, host.name, self.values(key)["planned_memory"])
+        return plan
 
     def write_notes(self, result: Plan) -> None:
         """Say how many hosts each row has, what they become, and why their VMs must stop."""
@@ -122,7 +157,7 @@ class HostTable(RowTable):
         """Return a row's hosts. An untouched cell keeps each host's exact value."""
         cells = self.values(key)
         is_kept = cells.pop("afterward") == NODE
-        del cells["boot"]  # A retired host's boot device is hidden.
+        del cells["boot"], cells["planned_memory"]  # These are hidden for a retired host.
         if not is_kept and not any(cells.values()):
             return []
         stored = {host.name: host for host in self.hosts_by_row.get(key, ())}
@@ -173,11 +208,14 @@ class HostTable(RowTable):
 
 def _describe_reuse(plan: Plan, hosts: Sequence[OldHost]) -> list[str]:
     host_names = {host.name for host in hosts}
-    nodes = [node.name for host, node in kept_hosts(plan) if host.name in host_names]
+    nodes = [node for host, node in kept_hosts(plan) if host.name in host_names]
     if not nodes:
         return []
     subject = "It is" if len(nodes) == 1 else "They are"
-    sentences = [f"{subject} emptied and reinstalled as {join_names(name_ranges(nodes))}."]
+    names = join_names(name_ranges([node.name for node in nodes]))
+    added_gib = added_memory_gib(nodes[0])
+    upgrade = f", with {gib(added_gib)} more memory" if added_gib else ""
+    sentences = [f"{subject} emptied and reinstalled as {names}{upgrade}."]
     if needs_boot_drives(hosts[0]):
         sentences.append("Boot drives are ordered, because Windows cannot use this boot device.")
     return sentences
@@ -194,7 +232,7 @@ def _read_processor_cells(cells: dict[str, Any]) -> Processor | None:
     return old_hosts.processor_of(server)
 
 
-def _cells(host: OldHost) -> Values:
+def _cells(host: OldHost, planned_memory_gib: float | None) -> Values:
     return {
         "product": host.model,
         "processor": _processor_cell(host.processor or Processor()),
@@ -202,6 +240,7 @@ def _cells(host: OldHost) -> Values:
         "version": host.windows_server,
         "domain": DOMAIN_CELLS[host.in_domain],
         "afterward": NODE if host.becomes_node else RETIRED,
+        "planned_memory": planned_memory_gib and round(planned_memory_gib),
         "boot": host.boot_device,
     }
 

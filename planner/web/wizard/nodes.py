@@ -192,6 +192,8 @@ class NodesForm(StepForm):
             return not self.keeps_hosts
         if name in LicenseQuestions.names:
             return self.licenses.is_asked(name)
+        if name.endswith("_planned_memory") and not self.keeps_hosts:
+            return False
         if name.startswith("host_"):
             return self.sent.get("scenario") != "existing_cluster"
         if name in SIZING_FIELDS:
@@ -262,6 +264,9 @@ class NodesForm(StepForm):
             return self._with_known_servers(answers)
         return self._with_servers_to_size(answers)
 
+    def edit(self, plan: Plan) -> Plan:
+        return self.host_table.with_planned_memory(plan) if self.host_table else plan
+
     def _with_servers_to_size(self, answers: Answers) -> Answers:
         """Apply the number of nodes. Switching to "sized" clears all but the processor vendor."""
         if count := self.new_number("nodes"):
@@ -326,6 +331,11 @@ class NodesForm(StepForm):
             for key in table.keys:
                 values |= {table.field(key, column): None for column in SIZES}
                 values[table.field(key, "count")] = 0
+            for key, hosts in self.host_table.entered_by_row.items():
+                today_gib = common(host.memory_gib for host in hosts)
+                values[self.host_table.field(key, "planned_memory")] = today_gib and round(
+                    today_gib
+                )
         for key, nodes in self._nodes_by_key(result).items():
             node = nodes[0]
             values[table.field(key, "count")] = len(nodes)
