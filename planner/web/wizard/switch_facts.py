@@ -1,4 +1,4 @@
-"""The Networking step's questions about the client's switches: kept or new, model and speed."""
+"""The Networking step's questions about the switches: kept or new, model and speed."""
 
 from dataclasses import replace
 from functools import partial
@@ -48,7 +48,8 @@ class SwitchFacts:
     def _ask_for_new_model(self, names: tuple[str, str], kind: str) -> None:
         switches = _new_switches(self.form.plan, for_storage=names == STORAGE_FIELDS)
         models = {switch.model for switch in switches} or {None}
-        if self.origins[names].name in self.form.fields and len(models) == 1:
+        may_be_new = self.origins[names].name in self.form.fields or not self.form.plan.is_existing
+        if may_be_new and len(models) == 1:
             label = f"New {kind} switch model"
             field = TextField(f"{label} (optional)")
             self.form.ask(NEW_MODEL_FIELDS[names], field, models.pop(), plain_label=label)
@@ -81,10 +82,11 @@ class SwitchFacts:
             if NEW_MODEL_FIELDS[names] in self.form.fields:
                 parts.append(side_by_side(NEW_MODEL_FIELDS[names], only="if-new"))
             rows.append(Div(stacked(*parts), css_class=condition))
-        return Div(*rows, css_class="if-kept-switches")
+        return Div(*rows, css_class="switch-facts")
 
     def is_asked(self, name: str) -> bool:
-        if self.form.data.get("owns_switches") == "":
+        is_owned = self.form.data.get("owns_switches")
+        if is_owned is not None and bool(is_owned) == (name in NEW_MODEL_FIELDS.values()):
             return False
         for names, origin in self.origins.items():
             if name in names and self.form.data.get(origin.name) == NEW:
@@ -95,13 +97,15 @@ class SwitchFacts:
         return is_for_lan or self.has_fabrics or self.form.data["switches"] == "4"
 
     def with_new_models(self, plan: Plan) -> Plan:
-        """Give the switches that a change orders the model that was entered for them."""
+        """Give the switches to order the model that was entered for them."""
+        form = self.form
         switches = list(plan.switches)
         for names, name in NEW_MODEL_FIELDS.items():
-            if not self.form.is_changed(name):
+            has_model = form.is_visible(name) and form.value(name)
+            if not (form.is_changed(name) or (has_model and form.is_changed("switches"))):
                 continue
             for switch in _new_switches(plan, for_storage=names == STORAGE_FIELDS):
-                switches[switches.index(switch)] = replace(switch, model=self.form.value(name))
+                switches[switches.index(switch)] = replace(switch, model=form.value(name))
         return plan if tuple(switches) == plan.switches else replace(plan, switches=tuple(switches))
 
     def changes(self) -> dict[str, Any]:
