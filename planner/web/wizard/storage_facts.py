@@ -19,20 +19,23 @@ VOLUMES_HELP = (
     "Enter each volume's folder or cluster disk name, such as Volume1. Copy the sizes from "
     "Windows, whose GB and TB count as GiB and TiB."
 )
+PLANNED_HELP = "As in Windows, a volume's GB and TB count as GiB and TiB."
 YES_NO_OR_OPEN = (Option("yes", "Yes"), Option("no", "No"), Option("open", NOT_KNOWN))
 SELECTIONS = {True: "yes", False: "no", None: "open"}
 
 
 class StorageFacts:
-    """Most of these describe Today, so a change asks only for the array's free space."""
+    """Most of these describe Today, so a change asks only for volumes and free space."""
 
     def __init__(self, form: StepForm) -> None:
         self.form = form
         self.table: VolumeTable | None = None
         plan = form.plan
+        has_real_volumes = plan.is_existing and not has_guessed_volumes(plan)
+        fits_table = has_simple_storage(plan) and len(shared_volumes(plan)) <= MAX_ROWS
+        if fits_table and (is_description(plan) or has_real_volumes):
+            self.table = VolumeTable(form)
         if is_description(plan):
-            if has_simple_storage(plan) and len(shared_volumes(plan)) <= MAX_ROWS:
-                self.table = VolumeTable(form)
             mpio = Choice("MPIO is set up", YES_NO_OR_OPEN)
             form.ask("mpio", mpio, SELECTIONS[form.answers.mpio], plain_label="MPIO")
             form.ask(
@@ -56,10 +59,11 @@ class StorageFacts:
 
     def volumes_layout(self) -> Include | None:
         if self.table:
-            return rows(self.table, "Volumes", "Add a volume", VOLUMES_HELP)
+            help_text = PLANNED_HELP if self.form.plan.is_change else VOLUMES_HELP
+            return rows(self.table, "Volumes", "Add a volume", help_text)
         if not is_description(self.form.plan):
             return None
-        return note(_summarize_volumes(self.form.plan), "storage/", "Edit the volumes")
+        return note(_summarize_volumes(self.form.plan), "storage/volumes/", "Edit the volumes")
 
     def changes(self) -> dict[str, Any]:
         form = self.form

@@ -1,11 +1,19 @@
 """Says how much space the VMs need, for the wizard's Storage step."""
 
+import math
 from collections.abc import Iterator
 
 from planner.analysis.capacity.array_space import ArraySpace, array_spaces, may_be_rated_in_tib
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.resiliency import RESILIENCY_WORDS
-from planner.core.formatting import gib_to_tb, join_names, percent, storage_size
+from planner.core.formatting import (
+    GIB_PER_TIB,
+    gib_to_tb,
+    join_names,
+    percent,
+    storage_size,
+    with_unit,
+)
 from planner.core.grouping import by_key, common
 from planner.core.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
 from planner.core.plan import Plan
@@ -41,20 +49,23 @@ def _question_units(plan: Plan) -> Iterator[str]:
 
 
 def _describe_spare(plan: Plan) -> Iterator[str]:
-    arrays = by_key((_spare_text(space), space.array.name) for space in array_spaces(plan))
+    arrays = by_key((_spare_text(plan, space), space.array.name) for space in array_spaces(plan))
     for spare, names in arrays.items():
         if spare:
             where = f"each of {join_names(names)}" if len(names) > 1 else names[0]
             yield f"On {where}, {spare} is left unassigned for snapshots and later volumes."
 
 
-def _spare_text(space: ArraySpace) -> str:
+def _spare_text(plan: Plan, space: ArraySpace) -> str:
     usable_gib = space.array.usable_gib
     spare_gib = space.spare_gib
     if not (usable_gib and spare_gib) or spare_gib < MIN_SPARE_SHARE * usable_gib:
         return ""
     share = percent(round(100 * spare_gib / usable_gib))
-    return f"{storage_size(spare_gib)} ({share})"
+    size = storage_size(spare_gib)
+    if plan.is_existing:  # A volume that is entered with this size must fit.
+        size = with_unit(math.floor(100 * spare_gib / GIB_PER_TIB) / 100, "TiB")
+    return f"{size} ({share})"
 
 
 def _describe_resiliency(plan: Plan) -> str:

@@ -22,16 +22,20 @@ SUPERSEDED = (
 
 
 class VolumeTable(RowTable):
-    """One row for each volume. A guessed name or size is shown as a placeholder."""
+    """One row for each volume. A guessed name or size is shown as a placeholder.
+
+    A planned change does not ask for the free space, because it keeps the data that Today has.
+    """
 
     def __init__(self, form: StepForm) -> None:
         self.stored_volumes = dict(enumerate(volume_rows(form.plan), 1))
         free = TextField("Free (TiB or %)", read=_read_free_space, placeholder=NOT_KNOWN)
-        columns = (
+        columns = [
             Column("name", TextField("Name")),
             Column("size", AmountField("Size (TiB)", VOLUME_SIZE), "m", plain_label="Size"),
-            Column("free", free, "m", plain_label="Free space"),
-        )
+        ]
+        if not form.plan.is_change:
+            columns.append(Column("free", free, "m", plain_label="Free space"))
         stored_rows = [volume_cells(volume) for volume in self.stored_volumes.values()]
         super().__init__(form, "volume", columns, stored_rows, max_rows=MAX_ROWS)
 
@@ -44,11 +48,20 @@ class VolumeTable(RowTable):
         stored = self.stored_volumes.get(key, VolumeRow())
         cells, changed_columns = self.values(key), self.changed_columns(key)
         size_gib = cells["size"] if "size" in changed_columns else stored.size_gib
-        free_gib = stored.free_gib
+        free_gib = self._read_free_gib(key, stored, size_gib)
+        return VolumeRow(cells["name"] or "", size_gib, free_gib, stored.stored_name)
+
+    def _read_free_gib(self, key: int, stored: VolumeRow, size_gib: float | None) -> float | None:
+        if self.form.plan.is_change:
+            if stored.free_gib is None or not (size_gib and stored.size_gib):
+                return None
+            return stored.free_gib + size_gib - stored.size_gib
+        changed_columns = self.changed_columns(key)
         quantity = free_space_quantity(self.form.text(self.field(key, "free")))
         if "free" in changed_columns or ("size" in changed_columns and quantity is FREE_PERCENT):
-            free_gib = cells["free"] and free_space_gib(cells["free"], quantity, size_gib or 0)
-        return VolumeRow(cells["name"] or "", size_gib, free_gib, stored.stored_name)
+            free: float | None = self.values(key)["free"]
+            return free and free_space_gib(free, quantity, size_gib or 0)
+        return stored.free_gib
 
     def _superseded_keys(self, result: Plan) -> list[int]:
         if result is self.form.plan or not self.is_changed:
