@@ -283,9 +283,11 @@ def _revert_revision(row: PlanRow, plan: Plan, revision: Revision) -> PlanChange
     merged = merge_edits(after_save, before_save, plan)
     if merged.open:
         values = join_names(conflict.description for conflict in merged.open)
-        raise SharedChangeError(f"The same values were edited later in {row.part}: {values}.")
+        raise SharedChangeError(
+            f"The same values were edited later in {row.display_name}: {values}."
+        )
     if merged.faults:
-        raise SharedChangeError(f"Later changes in {row.part} depend on it.")
+        raise SharedChangeError(f"Later changes in {row.display_name} depend on it.")
     return PlanChange(row, plan, merged.plan, undoes=revision.number)
 
 

@@ -9,6 +9,7 @@ from functools import lru_cache
 
 from django.db import transaction
 from django.utils import timezone
+from django.utils.text import capfirst
 
 from planner.analysis.capacity.owned_licenses import licenses_afterward
 from planner.change_plan.measurements import with_measurements_after
@@ -257,7 +258,7 @@ def become_today(*, row: PlanRow, version: int, by: User) -> PlanRow:
     old = today.document
     change = row.document
     new = _as_completed(change, replace(old, observed=unrepaired_faults(row, change, old)))
-    write_revision(today, old, new, by, f"Option {row.letter} was carried out")
+    write_revision(today, old, new, by, f"{capfirst(row.display_name)} was carried out")
     PlanRow.objects.filter(pk=row.pk).update(completed_in=today.version)
     Project.objects.filter(pk=row.project_id).update(in_operation_at=timezone.now())
     return today

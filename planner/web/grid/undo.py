@@ -107,7 +107,7 @@ def _message_undone(request: PageRequest, undone: Undone) -> None:
     row = undone.row
     back = request.POST.get("back")
     is_on_other_option = back and row.letter and str(row.code) not in back
-    text = f"{undone.summary} ({row.part})" if is_on_other_option else undone.summary
+    text = f"{undone.summary} ({row.display_name})" if is_on_other_option else undone.summary
     button = "Undo" if undone.again else "Redo"
     message_with_undo(request, row, with_changed_options(request, row, text), button)
     _offer_renames(request, row)
@@ -115,7 +115,7 @@ def _message_undone(request: PageRequest, undone: Undone) -> None:
 
 def _offer_renames(request: PageRequest, row: PlanRow) -> None:
     if renames := offered_renames(row, row.version, request.user):
-        options = and_list(rename.row.part for rename in renames)
+        options = and_list(rename.row.display_name for rename in renames)
         names = join_names(
             dict.fromkeys(name for rename in renames for name in rename.former_names)
         )
@@ -126,7 +126,7 @@ def _offer_renames(request: PageRequest, row: PlanRow) -> None:
 
 def _offer_held_back(request: PageRequest, row: PlanRow) -> None:
     if held_back(row, request.user):
-        subject = capfirst(row.part) if row.letter else "This plan"
+        subject = capfirst(row.display_name) if row.letter else "This plan"
         text = f"{subject} is published, accepted or being built, so a redesign needs a review."
         messages.warning(request, text, extra_tags=f"review {row.code} {row.version} Review")
 
@@ -147,7 +147,7 @@ def message_with_undo(
 def with_changed_options(request: PageRequest, row: PlanRow, message: str) -> str:
     """Return a save's message, followed by the project's other plans that the save changed."""
     rows = saved_together(row, request.user)
-    others = and_list(plan.part for plan in rows)
+    others = and_list(plan.display_name for plan in rows)
     if rows and all(map(changed_only_details, rows)):
         others = f"the project details of {others}"
     return f"{message.removesuffix('.')}. This also changed {others}." if others else message

@@ -50,7 +50,7 @@ class Variant:
 
     @property
     def names(self) -> str:
-        return and_list(row.part for row in self.rows)
+        return and_list(row.display_name for row in self.rows)
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,7 +135,7 @@ def align(request: PageRequest, code: UUID) -> HttpResponse:
     if subject not in ALIGN:
         raise SuspiciousOperation("the form does not say what to align")
     changed = ALIGN[subject](row=row, by=request.user)
-    _announce(request, changed, f"The {subject} of {row.part} was copied to")
+    _announce(request, changed, f"The {subject} of {row.display_name} was copied to")
     return go_back(request, row)
 
 
@@ -151,6 +151,8 @@ def rename(request: PageRequest, code: UUID) -> HttpResponse:
 
 def _announce(request: PageRequest, changed: list[PlanRow], start: str) -> None:
     if changed:
-        message_with_undo(request, changed[0], f"{start} {and_list(row.part for row in changed)}.")
+        message_with_undo(
+            request, changed[0], f"{start} {and_list(row.display_name for row in changed)}."
+        )
     else:
         messages.info(request, "There was nothing left to change.")

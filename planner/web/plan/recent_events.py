@@ -63,7 +63,7 @@ def _comments(opened: OpenedPlan, options: Sequence[PlanRow]) -> Iterator[Event]
     newest_comments = comments.select_related("by", "thread", "plan").order_by("-made_at")
     for comment in newest_comments[:SHOWN]:
         topic = CommentTarget.of(comment.thread or comment).label
-        topic += f", {comment.plan.part}" if len(options) > 1 else ""
+        topic += f", {comment.plan.display_name}" if len(options) > 1 else ""
         yield Event(
             comment.made_at,
             comment.by,

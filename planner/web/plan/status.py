@@ -65,13 +65,13 @@ def _proposal_state(row: PlanRow, status: ProjectStatus, user: User) -> str:
 def _describe_order(row: PlanRow, status: ProjectStatus, user: User) -> str:
     """Return the accepted option and price as a remark in parentheses, if either is known."""
     details = []
-    letter = row.proposal_plan.chosen_option.letter if row.project.accepted_id else ""
-    if letter:
-        details.append(f"option {letter}")
+    option = row.proposal_plan.chosen_option
+    if row.project.accepted_id and option.shown_letter:
+        details.append(option.part)
     value = offer_value(row, status, user)
     if value and value.cents is not None:
         # If there are several options, the price is known only once the accepted one is recorded.
         has_options = row.project.plans.exclude(letter="").exists()
-        if letter or not has_options:
+        if row.project.accepted_id or not has_options:
             details.append(f"{money(value.cents, value.currency)} excluding VAT")
     return f" ({', '.join(details)})" if details else ""

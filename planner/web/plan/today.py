@@ -5,6 +5,7 @@ from uuid import UUID
 from django.contrib import messages
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
+from django.utils.text import capfirst
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from planner.comparison.changed_values import changed_values
@@ -84,7 +85,7 @@ def update(request: PageRequest, code: UUID) -> HttpResponse:
         except MovedOnError:
             messages.warning(request, SAVED_AGAIN)
             return redirect(request.path)
-        message_with_undo(request, row, f"Option {row.letter} was updated from Today.")
+        message_with_undo(request, row, f"{capfirst(row.display_name)} was updated from Today.")
         return redirect(row)
     followed = with_corrected_hardware(opened.plan, correction.plan, keeps_hardware=is_agreed)
     resized = with_corrected_hardware(opened.plan, correction.plan) if is_agreed else followed
@@ -129,6 +130,6 @@ def complete(request: PageRequest, code: UUID) -> HttpResponse:
     except CannotPlanError as error:
         messages.error(request, str(error))
     else:
-        message_with_undo(request, today, f"Today now has the design of {row.part}.")
+        message_with_undo(request, today, f"Today now has the design of {row.display_name}.")
         return redirect(today)
     return redirect("plan-today", code)
