@@ -55,9 +55,8 @@ REUSE_COLUMNS = (
     Column("afterward", AFTERWARD, "m", RETIRED, "Afterward"),
     Column(
         "planned_memory",
-        AmountField("Afterward (GiB)", quantities.NODE_MEMORY),
+        AmountField("Memory afterward", quantities.NODE_MEMORY),
         "s",
-        plain_label="Memory afterward",
     ),
     Column("boot", select("Boot device", [("", NOT_KNOWN), *BOOT_CHOICES]), "m"),
 )
