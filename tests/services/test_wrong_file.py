@@ -48,4 +48,4 @@ def test_rvtools_workbook_is_recognized_as_vm_list():
     said = wrong_file_message((DATA / "rvtools" / "example1.xlsx").read_bytes())
 
     assert said.startswith("This file is a list of ")
-    assert said.endswith("on the Virtual machines page.")
+    assert said.endswith("on the Workload step.")

@@ -1,6 +1,5 @@
 """Tests for a plan's section and item pages: saving, row actions, conflicts and unsaved input."""
 
-import re
 from dataclasses import replace
 from urllib.parse import parse_qs, urlsplit
 
@@ -15,11 +14,10 @@ from planner.schema import AcceptedFinding, ClusterAddress, Network
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import plan_of, snapshot
 from planner.web.grid.sections import PLAN_SECTIONS
-from planner.web.navigation import PAGES
 from tests.conftest import PASSWORD
 from tests.support.builders import EXAMPLES, a_plan, example
 from tests.support.generated import EXHAUSTIVE
-from tests.support.pages import form_data, tab_url
+from tests.support.pages import form_data, page_urls, tab_url
 from tests.support.stored import now
 
 NAMES = sorted(file.stem for file in EXAMPLES.glob("*.json"))
@@ -503,31 +501,14 @@ def test_save_and_next_button_opens_next_item_and_returns_to_section_after_last_
     assert "Save and next" not in web.get(last).content.decode()
 
 
-def page_texts(web, row):
-    """Return the HTML of every page of a plan, keyed by page title."""
-    return {page.title: web.get(page.url(row.code)).text for page in PAGES.values()}
-
-
 def test_every_plan_page_shows_who_else_is_viewing(sign_in, stored, alice, bob):
     row = stored()
     sign_in(bob).get(step_url(row, "nodes"))
+    web = sign_in(alice)
 
-    pages = page_texts(sign_in(alice), row)
+    pages = {url: web.get(url).text for url in page_urls(row)}
 
-    assert [title for title, text in pages.items() if "Also viewing: Bob</p>" not in text] == []
-
-
-def test_every_plan_page_is_marked_as_current_in_navigation(web, stored):
-    row = stored()
-
-    for title, text in page_texts(web, row).items():
-        places = re.search(r'<nav class="plan-nav-row.*?</nav>', text, re.DOTALL)[0]
-        pages = re.search(r'<nav class="plan-pages.*?</nav>', text, re.DOTALL)
-        assert len(re.findall('aria-current="true"', places)) == 1, title
-        # While a plan does not use the Migration page, it is a subpage of Documents.
-        current = {"Requirements": "Virtual machines ", "Migration": "Documents"}.get(title, title)
-        marked = 'aria-current="true"' if title == "Migration" else 'aria-current="page"'
-        assert pages is None or re.findall(f"{marked}>([^<]+)", pages[0]) == [current]
+    assert [url for url, text in pages.items() if "Also viewing: Bob</p>" not in text] == []
 
 
 def test_cluster_address_with_new_network_name_creates_network(web, team, alice):

@@ -1,16 +1,17 @@
 """Tests for rendering the user guide as a page and for the help links that point to it."""
 
 import re
+from uuid import UUID
 
 import pytest
-from django.urls import get_resolver, reverse
+from django.urls import get_resolver, resolve, reverse
 from django.utils.html import strip_tags
 
 from planner.services.plans.today import create_project
 from planner.web.guide.help_links import SECTIONS, help_url
 from planner.web.guide.views import Heading, as_page, user_guide
-from planner.web.navigation import PAGES
-from tests.support.builders import example
+from planner.web.navigation import areas_of, trail_to
+from tests.support.builders import a_plan, example
 
 MARKDOWN = """# Guide
 
@@ -35,23 +36,23 @@ proposing-work-on-a-running-cluster
 """
 # The section that Help opens from each page of a plan.
 PAGE_SECTIONS = {
-    "plan": "Finding your way around a plan",
-    "history": "Undoing changes",
-    "comments": "Commenting on a plan",
-    "access": "Sharing a plan",
-    "requirements": "Requirements",
-    "servers": "Sizing servers",
-    "networks": "Planning networks and switches",
-    "storage": "Planning storage",
-    "cluster": "Setting up the cluster and hosts",
-    "findings": "Resolving findings",
-    "failures": "Simulating failures",
-    "capacity": "Checking capacity and licenses",
-    "proposal": "Pricing a proposal",
-    "questions": "Answering open questions",
-    "documents": "Downloading and publishing the build plan",
-    "move": "Planning migration waves",
-    "validation": "Validating the cluster",
+    "": "Finding your way around a plan",
+    "history/": "Undoing changes",
+    "comments/": "Commenting on a plan",
+    "access/": "Sharing a plan",
+    "requirements/": "Describing special VMs",
+    "servers/": "Sizing servers",
+    "networks/": "Planning networks and switches",
+    "storage/": "Planning storage",
+    "cluster/": "Setting up the cluster and hosts",
+    "findings/": "Resolving findings",
+    "failures/": "Simulating failures",
+    "capacity/": "Checking capacity and licenses",
+    "proposal/": "Pricing a proposal",
+    "questions/": "Answering open questions",
+    "documents/": "Downloading and publishing the build plan",
+    "move/": "Planning migration waves",
+    "validation/": "Validating the cluster",
 }
 
 
@@ -92,10 +93,17 @@ def test_served_guide_keeps_every_published_anchor(client, db):
     assert [each for each in PUBLISHED_ANCHORS.split() if ids.count(each) != 1] == []
 
 
+@pytest.mark.parametrize(("path", "title"), PAGE_SECTIONS.items())
+def test_help_link_follows_from_the_place_of_a_page(path, title):
+    route = resolve(f"/plans/{UUID(int=1)}/{path}").url_name
+    page = trail_to(path, areas_of(a_plan()))[-1]
+
+    assert heading_at(help_url(route, page.help).partition("#")[2]) == title
+
+
 @pytest.mark.parametrize(
     ("route", "title"),
     [
-        *((PAGES[word].route, title) for word, title in PAGE_SECTIONS.items()),
         ("plan-from-cluster", "Documenting an existing cluster"),
         ("plan-requirements-import", "Importing VMs"),
         ("plan-proposal-send", "Sending a proposal"),
@@ -163,4 +171,4 @@ def test_wizard_links_to_the_help_for_its_job(web, team, alice, name, anchor):
 
     page = web.get(reverse("plan-wizard", args=[row.code, "nodes"]))
 
-    assert f'<a href="/guide/#{anchor}"' in page.text
+    assert f'class="help-link" href="/guide/#{anchor}"' in page.text

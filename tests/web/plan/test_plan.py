@@ -27,7 +27,6 @@ from planner.web.findings.findings import verdict_sentence
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import questions_of
 from planner.web.grid.memory_chart import chart_memory
-from planner.web.navigation import AREAS
 from planner.web.plan.next_step import next_step
 from planner.web.sharing.plan_overview import verdict_text
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm, an_array, example
@@ -323,9 +322,10 @@ def test_overview_links_to_every_place_and_action(hub):
     answer = hub(an_example("iscsi-2node-2025"))
 
     code = answer.context["row"].code
-    pages = [area.pages[0].url(code) for area in AREAS]
-    more = ("history", "access", "comments", "duplicate", "delete", "failures", "documents")
-    for url in (*pages, *(reverse(f"plan-{name}", args=[code]) for name in more)):
+    design = reverse("plan-wizard", args=[code, "project"])
+    areas = ("findings", "proposal", "documents")
+    more = ("history", "access", "comments", "duplicate", "delete", "failures")
+    for url in (design, *(reverse(f"plan-{name}", args=[code]) for name in areas + more)):
         assert f'href="{url}"' in answer.text, url
 
 

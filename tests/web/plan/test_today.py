@@ -1,7 +1,5 @@
 """The pages of a project with a running cluster."""
 
-import re
-
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
@@ -14,7 +12,6 @@ from planner.models import Plan as PlanRow
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import plan_change
-from planner.web.navigation import PAGES
 from tests.support.pages import form_data
 from tests.support.projects import (
     a_running_project,
@@ -43,16 +40,6 @@ def project(team, alice):
 def outdated(project, alice):
     save(project[0], alice, with_node("HD-HV2", memory_gib=192))
     return project[1]
-
-
-def test_every_page_says_which_state_is_open(web, project):
-    today, option = project
-    for row, label, other in ((today, "Today", option), (option, "Planned", today)):
-        for page in PAGES.values():
-            text = web.get(page.url(row.code), follow=True).text
-            switch = re.search(r'class="state-switch">(.*?)</p>', text)[1]
-            assert f'aria-current="true">{label}<' in switch, page.word
-            assert str(other.code) in switch, page.word
 
 
 def test_lists_do_not_count_today_as_option(web, project):

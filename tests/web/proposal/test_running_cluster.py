@@ -231,8 +231,8 @@ def test_outdated_option_is_not_published(web, team, alice):
     edit(web, today)
     save(today, alice, with_node("HD-HV2", memory_gib=64), all_options=False)
 
-    with pytest.raises(NotReleasedError, match="corrections that option A lacks"):
+    with pytest.raises(NotReleasedError, match="corrections that the planned change lacks"):
         publish(today, alice)
-    with pytest.raises(NotReleasedError, match="corrections that option A lacks"):
+    with pytest.raises(NotReleasedError, match="corrections that the planned change lacks"):
         release_plan(row=option, by=alice, status="approval")
     assert release_plan(row=reloaded(today), by=alice, status="approval").number == 1
