@@ -1,10 +1,10 @@
 """The former anchors of the user guide's headings."""
 
-# The anchors that each renamed heading used to have, which bookmarks still use. A plan page's
-# Help link leads to the heading that has the page's slug as its current or former anchor.
+# The anchors that each renamed heading used to have, which bookmarks still use.
 FORMER_ANCHORS = {
     "new-plans": ("get-started", "first-plan", "other-ways-to-start", "choosing-the-job"),
     "designing-a-new-cluster": ("wizard", "quick-start"),
+    "workload": ("requirements",),
     "importing-vms": ("import-vms",),
     "sizing-servers": ("servers",),
     "planning-networks-and-switches": ("networks",),
@@ -21,6 +21,7 @@ FORMER_ANCHORS = {
     ),
     "documenting-an-existing-cluster": ("describing-what-the-client-keeps",),
     "values-that-follow-your-edits": ("confirming-assumptions",),
+    "checks": ("analysis",),
     "resolving-findings": ("findings",),
     "simulating-failures": ("failures", "failure-analysis"),
     "checking-capacity-and-licenses": ("capacity",),
