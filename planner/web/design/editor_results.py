@@ -27,6 +27,8 @@ EXCERPTS: dict[str, Excerpt | None] = {  # by page, or by page and tab
     "storage/volumes": Excerpt(storage.summarize, "volumes"),
     "cluster": Excerpt(cluster.summarize, "cluster"),
     "cluster/operation": Excerpt(servers.summarize, "nodes"),
+    "cluster/windows": Excerpt(servers.summarize, "nodes"),
+    "cluster/live-migration": Excerpt(networks.summarize, "cluster"),
     "cluster/quorum": Excerpt(cluster.summarize, "votes"),
 }
 

@@ -34,7 +34,7 @@ def use_recommended(section: PlanSection, code: UUID, terms: Terms) -> ExtraActi
         links = PlanLinks(plan, code)
         findings = rules.check(plan, *terms).all_findings
         page_findings = [
-            finding for finding in findings if links.section(finding).page == section.page
+            finding for finding in findings if section.shows_findings_of(links.section(finding))
         ]
         fixes = []
         for question, fix in with_recommendation(questions_of(page_findings, links)):

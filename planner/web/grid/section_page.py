@@ -61,14 +61,14 @@ def findings_panel(
     shortfall, whichever page that belongs to.
     """
     page_findings = [
-        finding for finding in report.findings if links.section(finding).page == section.page
+        finding for finding in report.findings if section.shows_findings_of(links.section(finding))
     ]
     subject_findings = [finding for finding in page_findings if is_about(finding.subject, subject)]
     questions = questions_of(subject_findings, links)
     later_stage_findings = [
         finding
         for finding in report.later
-        if links.section(finding).page == section.page and is_about(finding.subject, subject)
+        if section.shows_findings_of(links.section(finding)) and is_about(finding.subject, subject)
     ]
     memory_findings = [
         finding

@@ -6,6 +6,7 @@ from uuid import UUID
 from django.urls import reverse
 
 from planner.core.plan import Plan, at_least
+from planner.core.sections import PAGE_TITLES
 from planner.core.traffic_classes import has_roce
 from planner.schema import (
     CapacityPolicy,
@@ -66,10 +67,17 @@ class PlanSection:
     """
 
     slug: str
-    title: str
     page: str
     tabs: tuple[Tab, ...]
     lists: tuple[ListSpec, ...] = ()
+
+    @property
+    def title(self) -> str:
+        return PAGE_TITLES[self.slug]
+
+    def shows_findings_of(self, other: "PlanSection") -> bool:
+        """Return True for the section itself. NICs and networks also cause each other's faults."""
+        return other is self or other.page == self.page == "networks"
 
     @property
     def blocks(self) -> tuple[Block, ...]:
@@ -173,7 +181,6 @@ OPERATIONS = (
 PLAN_SECTIONS: tuple[PlanSection, ...] = (
     PlanSection(
         "vms",
-        "Workload",
         "requirements",
         tabs=(
             Tab("vms", "Each VM", (lists.VMS,)),
@@ -183,21 +190,18 @@ PLAN_SECTIONS: tuple[PlanSection, ...] = (
     ),
     PlanSection(
         "engagement",
-        "Project",
         "requirements",
         tabs=(Tab("engagement", "Client", (lists.REQUIREMENTS,), PROJECT),),
         lists=(lists.REQUIREMENTS,),
     ),
     PlanSection(
         "nodes",
-        "Nodes",
         "servers",
         tabs=(Tab("nodes", "Each node", (lists.NODES,)),),
         lists=(lists.NODES,),
     ),
     PlanSection(
         "networks",
-        "Networks and switches",
         "networks",
         tabs=(
             Tab("networks", "Networks and VLANs", (lists.NETWORKS,)),
@@ -207,7 +211,6 @@ PLAN_SECTIONS: tuple[PlanSection, ...] = (
     ),
     PlanSection(
         "adapters",
-        "NICs and HBAs",
         "networks",
         tabs=(
             Tab(
@@ -223,7 +226,6 @@ PLAN_SECTIONS: tuple[PlanSection, ...] = (
     ),
     PlanSection(
         "storage",
-        "Storage",
         "storage",
         tabs=(
             Tab(
@@ -239,7 +241,6 @@ PLAN_SECTIONS: tuple[PlanSection, ...] = (
     ),
     PlanSection(
         "platform",
-        "Domain, cluster and Windows settings",
         "cluster",
         tabs=(
             Tab("platform", "Domain and cluster", blocks=PLATFORM),
@@ -248,13 +249,11 @@ PLAN_SECTIONS: tuple[PlanSection, ...] = (
     ),
     PlanSection(
         "quorum",
-        "Quorum",
         "cluster",
         tabs=(Tab("quorum", "Quorum", blocks=(Block(("quorum",), Quorum),)),),
     ),
     PlanSection(
         "operation",
-        "Backup, operations and live migration",
         "cluster",
         tabs=(
             Tab("operation", "Backup and operations", blocks=OPERATIONS),
