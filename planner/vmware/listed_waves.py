@@ -1,4 +1,4 @@
-"""The waves among a plan's tasks, as the Migration page and its downloads list them."""
+"""The waves among a plan's tasks, as the Waves page and its downloads list them."""
 
 import datetime
 from collections.abc import Iterable

@@ -25,7 +25,6 @@ MAX_UNFOLDED_LETTERS = 24  # in the titles of the details that fit on a phone
 class Link(NamedTuple):
     title: str
     url: str
-    goto: str  # where a step of the wizard goes after it has saved
     current: str  # the value of aria-current, or "" for the other pages
     comment_count: int = 0
 
@@ -84,7 +83,7 @@ class Frame:
         if page in self.trail:
             current = "page" if page is self.page and page.path == self.path else "true"
         comment_count = sum(self.loaded_row.open_comments.values()) if page is COMMENTS else 0
-        return Link(page.title, self.root + page.path, page.path, current, comment_count)
+        return Link(page.title, self.root + page.path, current, comment_count)
 
     def _links(self, pages: Iterable[Page]) -> list[Link]:
         return [self._link(page) for page in pages if page is self.page or self._is_offered(page)]
@@ -155,8 +154,7 @@ class Frame:
             planned = next((row for row in self.rows if not (row.is_today or row.is_closed)), None)
         if not (today and planned):
             return []
-        links = []
-        for title, row in (("Today", today), ("Planned", planned)):
-            url = self.url_in(row)
-            links.append(Link(title, url, url, "true" if row == self.row else ""))
-        return links
+        return [
+            Link(title, self.url_in(row), "true" if row == self.row else "")
+            for title, row in (("Today", today), ("Planned", planned))
+        ]

@@ -183,18 +183,21 @@
   });
 
   // A link that leaves the step saves the changed answers on its way.
+  // Within the plan, the path is relative, because the answers may be saved as another option.
+  const planPath = document.querySelector(".plan-name")?.pathname ?? "";
+  const pathOf = ({ pathname, hash }) => pathname.replace(planPath, "") + hash;
   const saveAndGo = (path) => {
     const button = Object.assign(document.createElement("button"), { name: "goto", value: path, hidden: true });
     form.append(button);
     form.requestSubmit(button);
   };
   document.addEventListener("click", (event) => {
-    const link = event.target.closest("a[data-goto]");
+    const link = event.target.closest("a[data-goto], .plan-header a:not(.download-status a), .step-details a");
     if (!link || !changed || event.ctrlKey || event.metaKey || event.shiftKey) {
       return;
     }
     event.preventDefault();
-    saveAndGo(link.dataset.goto);
+    saveAndGo(link.dataset.goto ?? pathOf(link));
   });
 
   // The header's download saves them too, and starts once the step has been loaded again.
@@ -203,7 +206,7 @@
   download?.addEventListener("click", (event) => {
     if (changed) {
       event.preventDefault();
-      saveAndGo(`${tools.dataset.path}#download`);
+      saveAndGo(pathOf({ pathname: window.location.pathname, hash: "#download" }));
     }
   });
   if (download && window.location.hash === "#download") {
