@@ -1,4 +1,4 @@
-"""The Cluster page: Windows Server version, cluster settings, quorum and operations."""
+"""The tabs for the Windows Server version, cluster settings, quorum and operations."""
 
 from planner.web.grid.section import tab_view
 

@@ -1,4 +1,4 @@
-"""The Servers page: node hardware, certification, and values recorded on site."""
+"""The tab for node hardware, certification, and values recorded on site."""
 
 from planner.web.grid.section import tab_view
 

@@ -1,4 +1,4 @@
-"""The Storage page: arrays, volumes and the drives of the nodes."""
+"""The tabs for arrays, volumes and the drives of the nodes."""
 
 from uuid import UUID
 

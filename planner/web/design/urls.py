@@ -1,4 +1,4 @@
-"""URL routes for a plan's Servers, Networks, Storage and Cluster pages."""
+"""URL routes for the details of a plan's hardware and cluster."""
 
 from django.urls import path
 

@@ -1,4 +1,4 @@
-"""A plan's Requirements page, which covers the VMs to run and the project details."""
+"""The tabs for the VMs to run and the project details."""
 
 from dataclasses import dataclass
 from typing import Any

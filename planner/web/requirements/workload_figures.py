@@ -1,4 +1,4 @@
-"""The totals of a plan's VMs, as the wizard and the Requirements page show them."""
+"""The totals of a plan's VMs, as the wizard and the VM table show them."""
 
 from collections.abc import Iterator
 
