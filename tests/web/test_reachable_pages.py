@@ -1,59 +1,259 @@
-"""Crawls of a plan: how many pages its navigation has, and which fields its pages can edit."""
+"""Crawls of a plan: every page is in the frame, its links open, and every field can be edited."""
 
 import re
 import tomllib
 from dataclasses import replace
 from pathlib import Path
-from urllib.parse import urljoin, urlsplit
+from urllib.parse import urldefrag, urljoin, urlsplit
 
 import pytest
-from django.urls import reverse
+from django.urls import NoReverseMatch, get_resolver, resolve, reverse
 from lxml import html
 
 from planner.core.plan import Plan
+from planner.designer.planned_changes import add_node, replace_servers
+from planner.models import Guest, Membership, Role
 from planner.schema import Site
+from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
 from planner.web.forms.part_form import PartForm
+from planner.web.guide.views import user_guide
 from tests.support.builders import example
+from tests.support.kept_hosts import one_kept_host
+from tests.support.projects import a_bare_project, a_running_project, accept, release
 from tests.support.stored import now
 from tests.web.wizard.pages import IN_PROJECT_STEP, open_step
 
 pytestmark = pytest.mark.django_db
 
 EDITABLE_FIELDS = Path(__file__).with_name("editable_fields.toml")
-DETAILS = "(requirements|servers|networks|storage|cluster)/(?!.*remove|choice|library|import).*"
+TABLE_PATHS = "(requirements|servers|networks|storage|cluster)/(?!.*remove|choice|library|import).*"
+
+HEADER = "//header[@class='plan-header']"
+AREAS = "//nav[@aria-label='Plan']//a"
+SHARE = "//nav[@aria-label='Main']/a[.='Share']"
+SECOND_ROW = "//nav[@aria-label='Steps' or @class='plan-pages']//a"
+DETAILS = "//nav[@aria-label='Details']//a"
+FRAME_LINKS = f"{HEADER}//a|{SECOND_ROW}|{DETAILS}"
+OPTIONS = "//*[@id='option-menu']//a"
+STATES = "//*[@class='state-switch']/*"
+DECISION = "//*[@class='client-decision']"
+
+SMALL = {"vms": "4 x 2/8/100", "nodes": 2}
+COMMON_PATHS = {
+    *("", "history/", "comments/", "access/", "wizard/build-plan/"),
+    *("requirements/", "requirements/engagement/", "requirements/existing/"),
+    *("requirements/recovery/", "servers/", "servers/choice/"),
+    *("storage/", "storage/ports/", "storage/volumes/"),
+    *("networks/", "networks/switches/", "networks/nics/", "networks/interfaces/"),
+    *("cluster/", "cluster/windows/", "cluster/quorum/", "cluster/operation/"),
+    *("cluster/live-migration/", "findings/", "questions/", "failures/", "capacity/"),
+    *("documents/", "validation/"),
+}
+EDITOR_PATHS = {
+    *("wizard/project/", "wizard/workload/", "wizard/nodes/", "wizard/storage/"),
+    *("wizard/networking/", "wizard/addresses/", "wizard/certification/", "servers/library/"),
+}
+WORK_PATHS = {"tasks/window/", "documents/order/", "documents/progress/"}
+MIGRATION_PATHS = WORK_PATHS | {"wizard/migration/", "tasks/migration/", "move/"}
+JOB_PATHS = {
+    "new cluster": WORK_PATHS,
+    "running cluster": set(),
+    "planned change": WORK_PATHS,
+    "replacement": WORK_PATHS | {"move/"},
+    "VMware migration": MIGRATION_PATHS,
+    "kept host": MIGRATION_PATHS,
+}
+# The routes of the subpages that a new cluster lacks, each under one job that links to it.
+SUBPAGES = {
+    "running cluster": {"plan-changes"},
+    "planned change": {"plan-today", "plan-tasks-edit"},
+    "replacement": {"plan-tasks-own"},
+    "VMware migration": {"plan-proposal-costs"},
+    "kept host": {"plan-tasks-rate"},
+}
 
 
-def links(path, page, xpath):
-    """Return the paths that the links lead to. The first item of a list stands for all."""
-    paths = (urlsplit(urljoin(path, href)).path for href in page.xpath(f"{xpath}/@href"))
-    return {re.sub(r"/\d+/", "/1/", each) for each in paths}
+def create_job(job, team, by):
+    match job:
+        case "running cluster":
+            return a_running_project(team, by, add_node)[0]
+        case "planned change":
+            return a_running_project(team, by, add_node)[1]
+        case "replacement":
+            return a_running_project(team, by, replace_servers)[1]
+        case "VMware migration":
+            plan = quick_start(SMALL | {"scenario": "vmware_migration"})
+        case "kept host":
+            plan = one_kept_host(**SMALL)
+        case _:
+            plan = quick_start(SMALL)
+    return create_plan(team=team, plan=plan, by=by)
 
 
-def crawl(web, row, pattern):
-    """Yield the path and content of each page that the links matching ``pattern`` reach."""
-    root = reverse("plan", args=[row.code])
-    paths = [root]
-    for path in paths:
-        response = web.get(path)
-        assert response.status_code < 400, path
-        if response.status_code == 200 and "html" in response["Content-Type"]:
-            page = html.fromstring(response.text)
-            yield path, page
-            new = sorted(links(path, page, "//a") - set(paths))
-            paths += [each for each in new if re.fullmatch(root + pattern, each)]
+class Crawler:
+    """Opens pages as one user, and fetches each URL only once."""
+
+    def __init__(self, web):
+        self.web = web
+        self.pages = {}
+
+    def open(self, url):
+        """Return the page to which a URL leads, or None for a download."""
+        if url not in self.pages:
+            response = self.web.get(url)
+            assert response.status_code in (200, 302), url
+            if response.status_code == 302:
+                self.pages[url] = self.open(urldefrag(response.url).url)
+            elif "html" in response["Content-Type"]:
+                self.pages[url] = html.fromstring(response.text, base_url=url)
+            else:
+                self.pages[url] = None
+        return self.pages[url]
+
+    def crawl(self, root, next_urls):
+        """Yield each page below ``root`` once. ``next_urls`` returns where a page leads."""
+        pages = [self.open(root)]
+        yield pages[0]
+        for page in pages:
+            for found in map(self.open, next_urls(page)):
+                if found is not None and found not in pages and found.base_url.startswith(root):
+                    pages.append(found)
+                    yield found
 
 
-def test_navigation_of_the_default_plan_has_at_most_35_pages(web, team, alice):
-    row = create_plan(team=team, plan=quick_start({}), by=alice)
-
-    pages = dict(crawl(web, row, ".*/"))
-
-    linked = {each for path, page in pages.items() for each in links(path, page, "//nav//a")}
-    assert 25 < len(linked & pages.keys()) <= 35
+def links(page, xpath):
+    hrefs = page.xpath(f"({xpath})/@href")
+    return [urldefrag(urljoin(page.base_url, href)).url for href in hrefs]
 
 
+def texts(page, xpath):
+    return [" ".join(each.text_content().split()) for each in page.xpath(xpath)]
+
+
+def route_of(url):
+    return resolve(urlsplit(url).path).url_name
+
+
+def assert_is_in_frame(page):
+    url = page.base_url
+    assert len(page.xpath("//h1")) == 1, url
+    assert len(page.xpath(f"{AREAS}[@aria-current]")) == 1, url
+    if page.xpath(SECOND_ROW):
+        assert len(page.xpath(f"({SECOND_ROW}|{SHARE})[@aria-current]")) == 1, url
+    assert len(page.xpath(f"{DETAILS}[@aria-current]")) <= 1, url
+    assert len(page.xpath(f"{HEADER}//form[@class='download-pdf']")) == 1, url
+    (help_url,) = page.xpath(f"{HEADER}//a[.='Help']/@href")
+    assert f' id="{urldefrag(help_url).fragment}"' in user_guide().html, url
+
+
+def subpages(crawler, root, pages, routes):
+    """Follow one link from ``pages`` to each of the routes. None stands for all other routes."""
+    seen = {route_of(page.base_url) for page in pages}
+    found, pages = {}, list(pages)
+    for page in pages:
+        for url in links(page, "//main//a"):
+            if not (url.startswith(root) and urlsplit(url).path.endswith("/")):
+                continue
+            route = route_of(url)
+            if route in seen or (routes is not None and route not in routes):
+                continue
+            seen.add(route)
+            # The print view is a document rather than a page of the application.
+            if (subpage := crawler.open(url)) is not None and route != "plan-documents-print":
+                found[route] = subpage
+                pages.append(subpage)
+    return found
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("job", JOB_PATHS)
+@pytest.mark.parametrize("role", ["guest", "viewer", "editor"])
+def test_every_page_is_in_the_frame_and_its_links_open(sign_in, team, bob, mallory, job, role):
+    row = create_job(job, team, bob)
+    if role == "guest":
+        Guest.objects.create(plan=row, user=mallory, role=Role.VIEWER)
+    else:
+        create_first_offer(row=row.proposal_plan, by=bob)
+        Membership.objects.filter(user=bob).update(role=role)
+    crawler, root = Crawler(sign_in(mallory if role == "guest" else bob)), row.get_absolute_url()
+    areas = ["Overview", "Design", "Checks", "Proposal", "Build"]
+    states = []
+    if role == "guest":
+        areas.remove("Proposal")
+    elif row.is_today:
+        states = ["Today is open", "Planned"]
+    elif row.is_planned_change:
+        states = ["Today", "Planned is open"]
+
+    pages = list(crawler.crawl(root, lambda page: links(page, FRAME_LINKS)))
+
+    for page in pages:
+        url = page.base_url
+        assert_is_in_frame(page)
+        *_, marked = links(page, f"({AREAS}|{SHARE}|{SECOND_ROW}|{DETAILS})[@aria-current]")
+        assert marked == (f"{url}prices/" if route_of(url) == "plan-proposal" else url)
+        assert (texts(page, AREAS), texts(page, STATES)) == (areas, states), url
+        assert not any(each.startswith(root) for each in links(page, STATES)), url
+        assert any("/proposal/" in each for each in links(page, "//a")) == (role != "guest"), url
+    paths = {page.base_url.removeprefix(root) for page in pages}
+    expected = COMMON_PATHS | JOB_PATHS[job] | (EDITOR_PATHS if role == "editor" else set())
+    assert {path for path in paths if not path.startswith("proposal/")} == expected
+    if role == "editor":
+        found = subpages(crawler, root, pages, SUBPAGES.get(job))
+        assert found.keys() >= SUBPAGES.get(job, {"plan-item", "plan-requirements-import"})
+        for page in found.values():
+            assert_is_in_frame(page)
+            for url in links(page, FRAME_LINKS):
+                crawler.open(url)
+
+
+def pages_by_route(web, row):
+    """Return each page that needs no argument but the plan, even if nothing links to it."""
+    pages = {}
+    for route in sorted(each for each in get_resolver().reverse_dict if str(each)[:4] == "plan"):
+        try:
+            url = reverse(route, args=[row.code])
+        except NoReverseMatch:
+            continue
+        response = web.get(url)
+        if response.status_code == 200 and b'class="plan-header"' in response.content:
+            pages[url] = html.fromstring(response.text, base_url=url)
+    assert len(pages) > 15
+    return pages
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_decided", [False, True])
+def test_every_page_stays_in_its_option_and_switches_to_the_other(web, team, alice, is_decided):
+    options = a_bare_project(team, alice)
+    first, second = (options[letter].get_absolute_url() for letter in "AB")
+    released = release(options["A"], alice)
+    crawler = Crawler(web)
+    if is_decided:
+        accept(released, alice, "B")
+        crawler.pages = pages_by_route(web, options["A"])
+        for url, page in crawler.pages.items():
+            assert any(each.startswith(second) for each in links(page, f"{DECISION}//a")), url
+
+    for url, page in pages_by_route(web, options["B"]).items():
+        values = page.xpath("//*[not(ancestor::*[@id='option-menu'])]/@*")
+        assert [each for each in values if each.startswith(f"{first}proposal/")] == [], url
+        assert not page.xpath(DECISION), url
+        if is_decided:
+            other, _ = links(page, OPTIONS)
+            assert crawler.open(other).base_url.startswith(first), url
+
+
+def design_links(page):
+    """Return the links to steps, tables and items. The first item of a list stands for all."""
+    paths = {re.sub(r"/\d+/", "/1/", urlsplit(url).path) for url in links(page, "//a")}
+    pattern = rf"/plans/[^/]+/(wizard/(?!all)\w+/|{TABLE_PATHS})"
+    return sorted(path for path in paths if re.fullmatch(pattern, path))
+
+
+@pytest.mark.slow
 def test_links_lead_to_an_input_for_every_editable_field(web, team, alice, monkeypatch):
     forms, create = [], PartForm.__init__
 
@@ -65,8 +265,9 @@ def test_links_lead_to_an_input_for_every_editable_field(web, team, alice, monke
     with_site = replace(example("article-fc"), sites=(Site(name="North"),))
     found = set(IN_PROJECT_STEP)
 
-    for plan in (quick_start({}), with_site, example("s2d-4node-2022")):
-        for _, page in crawl(web, create_plan(team=team, plan=plan, by=alice), DETAILS):
+    for plan in (quick_start(SMALL), with_site, example("s2d-4node-2022")):
+        root = create_plan(team=team, plan=plan, by=alice).get_absolute_url()
+        for page in Crawler(web).crawl(root, design_links):
             inputs = set(page.xpath("//form//*[not(@disabled or @type='hidden')]/@name"))
             found |= {
                 (leaf.part, leaf.name)

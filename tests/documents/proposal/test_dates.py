@@ -44,6 +44,26 @@ def test_new_cluster_is_not_built_on_closed_days_although_suppliers_deliver():
     assert spans(client_page(plan).proposal) == spans(proposal)
 
 
+@pytest.mark.parametrize(
+    ("holidays", "sentence"),
+    [
+        ("DE-BY", "No work is scheduled on public holidays or {}."),
+        (None, "No work is scheduled {}. The dates do not take public holidays into account."),
+    ],
+)
+def test_schedule_names_the_closed_periods(holidays, sentence):
+    closed = (
+        ClosedDates(name="Stocktaking", first_day="2027-03-11", last_day="2027-03-19"),
+        ClosedDates(name="Outing", first_day="2027-04-01", last_day="2027-04-01"),
+    )
+    plan = replace(example("iscsi-2node-2025"), work=OwnWork(closed=closed, holidays=holidays))
+
+    text = text_of(*sections(plan)["Project plan"])
+
+    periods = "on the days when you are closed (11 to 19 March 2027 and 1 April 2027)"
+    assert sentence.format(periods) in text
+
+
 @pytest.mark.parametrize("name", ["Implementation", "On site"])
 @pytest.mark.parametrize("weeks", [None, 1, 20])
 def test_entered_weeks_stay_unless_the_tasks_need_longer(name, weeks):

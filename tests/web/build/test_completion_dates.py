@@ -47,7 +47,7 @@ def finish(row, numbers, day):
 
 def enter_pilot_date(row, day):
     person = Person(row.changed_by)
-    page = person.open(reverse("plan-wizard-result", args=[row.code], query={"task": PILOT}))
+    page = person.open(reverse("plan-wizard-migration", args=[row.code], query={"task": PILOT}))
     return person.submit(page.xpath("//form[.//*[@name='not_before']]")[0], {"not_before": day})
 
 

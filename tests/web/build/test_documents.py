@@ -79,7 +79,7 @@ def shown(web, row, **options):
 
 
 def click(web, row, **data):
-    """Send the htmx request of the Download PDF button."""
+    """Send the htmx request of the download button."""
     return web.post(url("plan-documents-make", row), data, headers=FRAGMENT)
 
 
@@ -94,7 +94,7 @@ def test_download_button_appears_before_file_exists(web, row):
 
     assert f'hx-post="{url("plan-documents-make", row)}"' in page
     assert "Generated on download" in page
-    assert "Download PDF" in page
+    assert "Download build plan" in page
     assert "hx-get" not in web.get(url("plan-documents", row)).text
 
 

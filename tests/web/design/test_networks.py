@@ -30,13 +30,8 @@ def test_vlan_edited_in_networks_grid_is_saved(sign_in, alice, row):
 def test_networks_page_has_four_tabs_and_lists_shared_nic_values_once(sign_in, alice, row):
     page = sign_in(alice).get(reverse("plan-networks-tab", args=[row.code, "nics"]))
 
-    tabs = [(each.title, each.count) for each in page.context["tabs"]]
-    assert tabs == [
-        ("Networks", 2),
-        ("Switches", None),
-        ("Host ports", None),
-        ("IP addresses", None),
-    ]
+    tabs = [link.title for link in page.context["frame"].detail_links]
+    assert tabs == ["NICs and HBAs", "Switches", "Networks and VLANs", "Live migration"]
     assert [str(value) for value in page.context["grids"][0][0].page.common.values]
 
 

@@ -21,7 +21,7 @@ def test_storage_page_shows_storage_type_on_first_tab_and_volumes_on_separate_ta
     volumes = web.get(reverse("plan-storage-tab", args=[row.code, "volumes"]))
 
     assert 'name="storage-type"' in page.text
-    assert ("Volumes", 1) in [(each.title, each.count) for each in page.context["tabs"]]
+    assert ">Volumes</a>" in page.text
     assert 'value="CSV01"' in volumes.text
 
 

@@ -114,7 +114,8 @@ def test_viewer_gets_links_to_the_values_but_not_to_the_wizard(sign_in, team, al
     page = sign_in(bob).get(reverse("plan-servers", args=[row.code]))
 
     assert reverse("plan-item", args=[row.code, "servers", "nodes", 1]) in page.text
-    assert "/wizard/" not in page.text
+    assert "/wizard/" not in page.text.partition("<main")[2]
+    assert "back-link" not in page.text
 
 
 def test_storage_drawing_leaves_out_the_switches_that_carry_no_storage():

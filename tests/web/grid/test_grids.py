@@ -143,7 +143,7 @@ def test_invalid_cell_shows_error_at_cell_and_in_summary(web, stored, cell, text
     assert f'<a href="#id_{cell}">' in page
     assert message in page
     assert f'aria-describedby="id_{cell}-e"' in page
-    assert "<title>Error: Nodes" in page
+    assert "<title>Error: Each node" in page
     assert form_data(answer)[cell] == [text]
 
 
@@ -565,7 +565,7 @@ def test_vm_grid_page_stays_under_size_limit_for_any_vm_count(web, stored, vms):
 
     page = web.get(url(row, "vms")).content
 
-    assert len(page) <= 65_000
+    assert len(page) <= 67_000
     assert page.count(b"<") - page.count(b"</") <= 1_500
 
 

@@ -28,6 +28,7 @@ MODULES = (
     *(
         "change_plan/model.py",
         "recommendation/remedies/new_parts.py",
+        "templatetags/plan_pages.py",
     ),
 )
 
@@ -72,9 +73,6 @@ class ElementTexts(HTMLParser):
     def __init__(self, template):
         super().__init__()
         self.found, self.open = {}, []
-        template = re.sub(
-            r'{% download_pdf .*?label="(.*?)".*?%}', r"<button>\1</button>", template
-        )
         template = re.sub(r"{{.*?}}", VALUE, template, flags=re.DOTALL)
         self.feed(re.sub(r"{%.*?%}|{#.*?#}", "\0", template, flags=re.DOTALL))
 

@@ -9,6 +9,7 @@ from django.test import Client
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
+from lxml import html
 
 from planner.models import Comment, CommentNotice, Event, Guest, Membership, Plan as PlanRow, User
 from planner.services import comment_notifications, comments
@@ -38,6 +39,11 @@ def address(row, **query):
     return reverse("plan-comments", args=[row.code], query=query or None)
 
 
+def comments_tab(web, row):
+    page = html.fromstring(web.get(row.get_absolute_url()).text)
+    return page.xpath("normalize-space(//nav//a[contains(., 'Comments')])")
+
+
 def say(user, row, text="Why?", about="", **options):
     return web_of(user).post(address(row), {"text": text, "about": about}, **options)
 
@@ -51,7 +57,7 @@ def change(user, comment, do, text=""):
     ("query", "label"),
     [
         ({}, "Entire plan"),
-        ({"on": "networks"}, "Networks"),
+        ({"on": "networks"}, "Networks and switches"),
         ({"subject": "networks/LAN"}, "LAN"),
         ({"subject": "networks/LAN", "field": "vlan"}, "LAN: VLAN"),
         ({"on": "networks", "at": "networks-0-vlan", "was": "LAN"}, "LAN: VLAN"),
@@ -84,8 +90,8 @@ def test_new_comment_is_attached_to_field_and_counted_as_unresolved(row, bob, al
     assert (made.section, made.subject, made.field) == ("networks", "networks/LAN", "vlan")
     assert PlanRow.objects.get().open_comments == {"networks": 1}
     web = web_of(alice)
-    assert "1 open comment" in web.get(reverse("plan-servers", args=[row.code])).text
-    assert "Comments (1 open)</a>" in web.get(reverse("plan", args=[row.code])).text
+    assert ">1 comment</a>" in web.get(reverse("plan-networks", args=[row.code])).text
+    assert comments_tab(web, row) == "Comments 1 open"
     assert "LAN: VLAN" in web.get(address(row)).text
     assert Event.objects.get().kind == "comment.made"
 
@@ -311,7 +317,7 @@ def test_guest_reads_and_answers_only_comments_shared_with_guests(row, alice, bo
     said = ("Between us", "For everybody", "say?", "Ask the vendor", "Thank you")
     assert [each in theirs for each in said] == [False, True, True, True, True]
     assert [each in ours for each in said] == [True] * 5
-    assert "Comments (2 open)</a>" in web_of(mallory).get(reverse("plan", args=[row.code])).text
+    assert comments_tab(web_of(mallory), row) == "Comments 2 open"
 
 
 def test_guest_cannot_read_or_answer_team_only_comment(row, alice, mallory):
@@ -335,7 +341,7 @@ def test_comments_page_shows_comments_from_all_options_of_the_project(team, alic
         page = web.get(address(row)).text
         assert all(each in page for each in ("About the array", "About the drives"))
         assert all(f"Option {letter}</span>" in page for letter in project)
-        assert "Comments (2 open)</a>" in web.get(reverse("plan", args=[row.code])).text
+        assert comments_tab(web, row) == "Comments 2 open"
     drives = Comment.objects.get(plan=project["B"])
     answered = web.post(
         reverse("plan-comment", args=[project["A"].code, drives.pk]),
