@@ -7,7 +7,14 @@ from collections.abc import Mapping
 from datetime import date
 from functools import cache, lru_cache
 
-SPELLINGS = {"and": "and", "of": "of", "the": "the", "da": "da", "dr": "DR", "mcdonald": "McDonald"}
+SMALL_WORDS = ("and", "da", "of", "the")
+SPELLINGS = {
+    "CD": "DR Congo",
+    "GW": "Guinea-Bissau",
+    "HK": "Hong Kong",
+    "HM": "Heard Island and McDonald Islands",
+    "TL": "Timor-Leste",
+}
 
 
 @lru_cache(maxsize=512)
@@ -29,7 +36,8 @@ def country_names() -> Mapping[str, str]:
 
     names = {}
     for key, (_, code, *_) in sorted(COUNTRIES.items()):
-        names[code] = " ".join(SPELLINGS.get(word, word.capitalize()) for word in key.split("_"))
+        words = [word if word in SMALL_WORDS else word.capitalize() for word in key.split("_")]
+        names[code] = SPELLINGS.get(code, " ".join(words))
     return names
 
 

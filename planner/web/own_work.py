@@ -1,6 +1,6 @@
 """The fields, page and saving that the forms for the consultant's own tasks and steps share."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any, ClassVar
 
@@ -38,6 +38,7 @@ class WorkForm(forms.Form):
 
     key_fields: ClassVar[tuple[str, ...]] = ()
     page_template = "plan/work_form.html"
+    is_in_navigation = False  # Such a form has its own place in the frame, and readers may open it.
     heading: str
     introduction = ""
     save_label: str
@@ -49,8 +50,9 @@ class WorkForm(forms.Form):
     is_held_back = False
     warning = ""  # about valid input, which is saved nonetheless
 
-    def merge_lists(self, data: QueryDict, seen: OwnWork) -> None:
-        """Bring posted rows that are not among the form's fields up to date since ``seen``."""
+    def merge_lists(self, data: QueryDict, seen: OwnWork) -> Sequence[str]:
+        """Update posted rows that are not among the form's fields, and describe any conflicts."""
+        return ()
 
     def hold_back(self, message: str) -> None:
         """Neither save nor delete anything until the user has read a message."""
@@ -107,6 +109,7 @@ def render_form(
         "version": opened.row.version,
         "restored": is_restored,
         "back_url": back_url,
+        "origin_url": "" if form.is_in_navigation else back_url,
     }
     return render(request, form.page_template, context)
 

@@ -105,7 +105,7 @@ def _merged_form(data: QueryDict, seen: SeenRevision, build: FormFactory[Form_co
     if not is_entry_lost:
         latest = build(merged, query=QueryDict(), plan=seen.opened.plan)
         conflicts = list(_merge_values(merged, seen, posted, latest))
-        latest.merge_lists(merged, seen.plan.work)
+        conflicts += latest.merge_lists(merged, seen.plan.work)
 
     form = build(merged, query=QueryDict(), plan=seen.opened.plan)
     for loss in {loss for name, loss in losses.items() if not merged.get(name)}:

@@ -49,7 +49,8 @@ def clean_holidays(form: forms.BaseForm) -> None:
     """Combine both answers into one code under ``holidays``."""
     country = form.cleaned_data.get(COUNTRY, "")
     region = form.cleaned_data.pop(REGION, "")
-    if country in NEED_A_REGION and form.data.get(REGION) == "":
+    is_edited = COUNTRY in form.changed_data or REGION in form.changed_data
+    if is_edited and country in NEED_A_REGION and form.data.get(REGION) == "":
         form.add_error(REGION, "Select a region, because this country's holidays differ by region.")
     form.cleaned_data[COUNTRY] = region or country
 

@@ -9,10 +9,13 @@ from django.http import QueryDict
 
 from planner.core.formatting import date
 from planner.schema import ClosedDates
+from planner.schema.work import MAX_CLOSED_DATES
 from planner.web.forms.planned_day import PlannedDayField
 from planner.web.own_work import MAX_TITLE_LENGTH, line_field
 
-NO_REASON = "Closed"  # Every period needs a name.
+NO_REASON = "Closed"  # Every period needs a name of its own.
+DEFAULT_NAMES = {NO_REASON, *(f"{NO_REASON} ({number + 1})" for number in range(MAX_CLOSED_DATES))}
+BOTH_EDITED = "You both changed a closed period, so remove the row that no longer applies."
 
 
 class PeriodTexts(NamedTuple):
@@ -49,7 +52,7 @@ def stored_rows(periods: Iterable[ClosedDates]) -> list[PeriodTexts]:
 
 
 def reason_of(period: ClosedDates) -> str:
-    return "" if period.name == NO_REASON else period.name
+    return "" if period.name in DEFAULT_NAMES else period.name
 
 
 def posted_rows(data: QueryDict) -> list[PeriodTexts]:
@@ -62,18 +65,26 @@ def posted_rows(data: QueryDict) -> list[PeriodTexts]:
     return [*rows, PeriodTexts()] if "add_period" in data else rows
 
 
-def merge_rows(data: QueryDict, seen: Iterable[ClosedDates], latest: Iterable[ClosedDates]) -> None:
-    """Apply to the posted rows what somebody else has added and removed in the meantime."""
+def merge_rows(
+    data: QueryDict, seen: Iterable[ClosedDates], latest: Iterable[ClosedDates]
+) -> list[str]:
+    """Apply somebody else's changes to the posted rows, and return any conflict as a sentence."""
     seen_rows, latest_rows = stored_rows(seen), stored_rows(latest)
-    rows = [row for row in posted_rows(data) if row in latest_rows or row not in seen_rows]
+    own_rows = posted_rows(data)
+    is_changed_twice = any(row not in own_rows and row not in latest_rows for row in seen_rows)
+    conflicts = []
+    rows = [row for row in own_rows if row in latest_rows or row not in seen_rows]
     own_days = {(row.closed_from, row.closed_to) for row in rows}
     for row in latest_rows:
         if row not in seen_rows and (row.closed_from, row.closed_to) not in own_days:
             rows.append(row)
+            if is_changed_twice:
+                conflicts = [BOTH_EDITED]
     data.pop("add_period", None)
     data.pop("remove_period", None)
     for name in PeriodTexts._fields:
         data.setlist(name, [getattr(row, name) for row in rows] or [""])
+    return conflicts
 
 
 def read_periods(rows: Sequence[PeriodForm]) -> tuple[ClosedDates, ...]:

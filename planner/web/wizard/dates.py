@@ -40,6 +40,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     context = {
         "row": opened.row,
         "form": form,
+        "edits_rows": edits_rows,
         "editable": opened.editable,
         "restored": form.is_bound and not is_post,
         "has_proposal": not opened.is_guest and current_offer(opened.row) is not None,

@@ -1,5 +1,6 @@
 """The form for when work can be done: the client's window, closed dates and public holidays."""
 
+from collections.abc import Sequence
 from dataclasses import asdict, replace
 from typing import cast
 
@@ -15,8 +16,9 @@ from planner.models import Team
 from planner.schema import MaintenanceWindow, OwnWork
 from planner.schema.work import MAX_CLOSED_DATES
 from planner.services.teams.holidays import default_region
-from planner.web.forms.fields import DayField, ParsedField, labeled_errors, show_number
+from planner.web.forms.fields import ParsedField, labeled_errors, show_number
 from planner.web.forms.holiday_fields import ask_for_holidays, clean_holidays
+from planner.web.forms.planned_day import PlannedDayField
 from planner.web.wizard.closed_periods import (
     PeriodForm,
     PeriodTexts,
@@ -42,7 +44,6 @@ FORMER_FORM = (
 
 class WindowForm(TaskForm):
     saved_message = "Dates saved."
-    deleted_message = "Maintenance window removed."
 
     days = forms.MultipleChoiceField(
         label="Maintenance window",
@@ -52,14 +53,22 @@ class WindowForm(TaskForm):
     )
     starts = ParsedField(read=read_time_of_day, label="Starts at", required=False)
     hours = ParsedField(read=read_hours, label="Hours", required=False)
-    first_day = DayField(label="Not before", required=False)
+    first_day = PlannedDayField(label="Not before", required=False)
     holds_all_work = forms.BooleanField(
         label="Do all work on running servers in the window",
         required=False,
+        help_text="This includes checks and other tasks without downtime.",
     )
     holds_waves = forms.BooleanField(label="Do live migrations in the window too", required=False)
 
     def set_up(self) -> None:
+        if "delete" in self.data:  # The rest of the form is saved as usual.
+            data = cast(QueryDict, self.data).copy()
+            for name in WINDOW_FIELDS:
+                data.pop(name, None)
+            data.setdefault("holidays", self.work.holidays or "")
+            self.data = data
+            self.saved_message = "Maintenance window removed."
         self._ask_for_periods()
         ask_for_holidays(self, self.work.holidays)
         has_tasks = self.plan.has_tasks or self.change.tasks
@@ -90,11 +99,12 @@ class WindowForm(TaskForm):
         if "add_period" in self.data:
             self.periods[-1].fields["closed_from"].widget.attrs["autofocus"] = True
 
-    def merge_lists(self, data: QueryDict, seen: OwnWork) -> None:
+    def merge_lists(self, data: QueryDict, seen: OwnWork) -> Sequence[str]:
         if "closed_from" in data:
-            merge_rows(data, seen.closed, self.work.closed)
-        elif data.get("closed", "").split() == as_former_text(seen.closed).split():
+            return merge_rows(data, seen.closed, self.work.closed)
+        if data.get("closed", "").split() == as_former_text(seen.closed).split():
             data.pop("closed", None)
+        return ()
 
     def is_valid(self) -> bool:
         return super().is_valid() and all(period.is_valid() for period in self.periods)
@@ -161,6 +171,3 @@ class WindowForm(TaskForm):
             closed=read_periods(self.periods),
             holidays=self.cleaned_data["holidays"] or None,
         )
-
-    def delete_from(self, work: OwnWork) -> OwnWork:
-        return replace(work, window=None)

@@ -81,7 +81,7 @@ class WorkCalendar:
         """Return the days on which the work could have been done, or else the coming year."""
         if not self.busy_days:
             return self.today, self.today + timedelta(days=364)
-        first = min(self.busy_days)
+        first = self.open_days.on_or_before(min(self.busy_days) - DAY) + DAY
         if self.work.window and self.work.window.first_day:
             first = min(first, max(self.today, date.fromisoformat(self.work.window.first_day)))
         return first, max(self.busy_days)

@@ -1,10 +1,13 @@
 """The Dates page: picked regions and closed periods, and the calendar that shows their effect."""
 
+from datetime import date
+
 import pytest
 from django.urls import reverse
 
-from planner.schema import ClosedDates
+from planner.schema import ClosedDates, OwnWork
 from planner.services.plans.saving import create_plan
+from planner.web.wizard.work_calendar import WorkCalendar
 from tests.support.kept_hosts import one_kept_host
 from tests.support.pages import form_data
 from tests.support.stored import now
@@ -117,3 +120,38 @@ def test_closed_dates_of_a_former_form_are_shown_again_as_text(web, row):
     assert "Week of March 8, 2033" in page.text
     assert (page.values["holidays"], page.values["starts"]) == ("GB", "18:00")
     assert now(row).work.window is None
+
+
+def test_removing_the_window_saves_the_rest_of_the_form(send, row):
+    send(**MONDAYS)
+
+    send(AUDIT, **MONDAYS, **ENGLAND, version=2, delete="")
+
+    work = now(row).work
+    assert (work.window, work.holidays, len(work.closed)) == (None, "GB-ENG", 1)
+
+
+def test_two_edits_of_one_period_are_a_conflict(send, row):
+    send(STOCKTAKE)
+    send(("2033-05-16", "", "Stocktake"), version=2)
+
+    page = send(("2033-05-23", "", "Stocktake"), version=2)
+
+    assert page.summary
+    assert page.tree.xpath("//*[@name='closed_from']/@value") == ["2033-05-23", "2033-05-16"]
+    assert [period.first_day for period in now(row).work.closed] == ["2033-05-16"]
+
+
+def test_periods_without_a_reason_get_none(send):
+    page = send(("2033-05-09", "", ""), ("2033-05-16", "", ""))
+
+    assert page.tree.xpath("//*[@name='closed_reason']/@value") == []
+
+
+def test_period_that_delays_the_start_counts_as_skipped():
+    freeze = ClosedDates(name="Freeze", first_day="2033-04-01", last_day="2033-04-22")
+    calendar = WorkCalendar(OwnWork(closed=(freeze,)), today=date(2033, 3, 1))
+
+    calendar.add_work(date(2033, 4, 25), date(2033, 4, 29))
+
+    assert (len(calendar.skipped), calendar.other_periods) == (1, [])
