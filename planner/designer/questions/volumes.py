@@ -189,6 +189,9 @@ def _used_gib(row: VolumeRow, name: str, index: int) -> int | None:
         message = f"Enter the size of {name} too, or leave out its free space."
         raise AnswersError("volumes", message, (index, "size"))
     used_gib = round(row.size_gib) - round(row.free_gib)
+    if row.free_gib < 0:
+        message = f"{name} holds {windows_size(used_gib)} of data. Enter at least that size."
+        raise AnswersError("volumes", message, (index, "size"))
     if used_gib < 0:
         message = (
             f"The free space on {name} exceeds its size of {windows_size(row.size_gib)}. Enter a "

@@ -96,6 +96,12 @@ def test_larger_volume_in_a_planned_change_keeps_its_used_space(web, planned):
     assert (volume.size_gib, volume.used_gib) == (5120, 3072)
 
 
+def test_planned_volume_cannot_be_smaller_than_its_data(web, planned):
+    page = open_step(web, planned, "storage").submit(volume_1_size="2")
+
+    assert list(page.errors) == ["volume_1_size"]
+
+
 def test_lone_option_has_no_letter(web, planned):
     for path in ("", "documents/", "documents/build-plan/", "access/", "today/", "wizard/nodes/"):
         page = visit(web, planned.get_absolute_url() + path)
