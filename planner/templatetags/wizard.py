@@ -13,11 +13,13 @@ from planner.rules import Finding
 from planner.schema import OwnWork
 from planner.services.permissions import allowed_actions
 from planner.web.findings.fix_links import PlanLinks
-from planner.web.wizard.steps import Step, steps_for, tasks_step
+from planner.web.wizard.steps import Step, steps_for
+from planner.web.wizard.task_editing import tasks_url
 from planner.web.wizard.work_calendar import describe_period
 
 register = template.Library()
 register.filter(and_list)
+register.simple_tag(tasks_url)
 
 
 @register.inclusion_tag("wizard/_summary.html")
@@ -59,11 +61,6 @@ def timed_downtime(task: Task) -> str:
 def edit_url(row: PlanRow, finding: Finding) -> str:
     """Return the URL of the value that a finding is about."""
     return PlanLinks(row.document, row.code).url(finding)
-
-
-@register.simple_tag
-def tasks_url(row: PlanRow) -> str:
-    return row.get_absolute_url() + tasks_step(row.document).path
 
 
 @register.filter

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from planner.analysis.new_cluster import replaces_all_servers
+from planner.change_plan import change_plan
 from planner.core.plan import Plan
 from planner.designer.running_cluster import is_description
 from planner.web.grid.sections import PLAN_SECTIONS
@@ -54,7 +54,7 @@ def _has_work(plan: Plan) -> bool:
 
 
 def _has_waves(plan: Plan) -> bool:
-    return plan.moves_from_hosts or replaces_all_servers(plan)
+    return plan.moves_from_hosts or (plan.is_change and bool(change_plan(plan).vm_moves))
 
 
 DETAILS = {

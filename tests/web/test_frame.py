@@ -48,6 +48,7 @@ def place(page):
         ("requirements/import-vms/", ["Design", "Workload", "Each VM"]),
         ("tasks/window/", ["Design", "Migration", "Dates"]),
         ("tasks/own/", ["Design", "Migration"]),
+        ("tasks/rate/?from=move", ["Design", "Migration", "Waves"]),
         ("questions/", ["Checks"]),
         ("access/", ["Overview"]),
     ],
@@ -139,3 +140,11 @@ def test_former_form_still_saves_the_blocks_that_have_their_own_tab(web, row):
     web.post(url, data | {"host-time_source": "ntp.example.com", "cluster-name": "DEPOT"})
 
     assert (now(row).host.time_source, now(row).cluster.name) == ("ntp.example.com", "DEPOT")
+
+
+def test_detail_lists_no_questions_of_another_step(web, row):
+    backup = open_path(web, row, "cluster/operation/")
+    live_migration = open_path(web, row, "cluster/live-migration/")
+
+    assert backup.response.context["later"]
+    assert not live_migration.response.context["later"]

@@ -16,7 +16,7 @@ from planner.web.grid.blocks import Block
 from planner.web.grid.common_values import common_columns
 from planner.web.grid.list_pages import cell_address
 from planner.web.grid.list_spec import ListSpec
-from planner.web.grid.sections import BY_SLUG, PLAN_SECTIONS, PlanSection
+from planner.web.grid.sections import BY_SLUG, PLAN_SECTIONS, PlanSection, Tab
 
 _SECTION_OF_KEY = {
     key: BY_SLUG[section]
@@ -56,6 +56,25 @@ class PlanLinks:
         if self._is_about_platform(finding):
             return BY_SLUG["platform"]
         return section_of(finding.subject, finding.missing)
+
+    def is_shown_on(self, finding: Finding, section: PlanSection, tab: Tab) -> bool:
+        """Return whether a tab lists a finding.
+
+        The tables of a section share their findings, as do NICs and networks. Its tabs of settings
+        do not, because they belong to different steps.
+        """
+        own_section = self.section(finding)
+        if own_section is not section:
+            return own_section.page == section.page == "networks"
+        if section.grids:
+            return True
+        steps = names_in(finding.subject or finding.missing or "")
+        if self._is_about_platform(finding):
+            steps = ["windows_server"]
+        for own_tab in section.tabs:
+            if any(_contains_path(block, steps) for block in own_tab.blocks):
+                return own_tab is tab
+        return True
 
     def url(self, finding: Finding) -> str:
         if self._is_about_platform(finding):

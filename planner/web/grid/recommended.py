@@ -11,7 +11,7 @@ from planner.services.plans.verdicts import Terms
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import Question, questions_of
 from planner.web.grid.page_form import ExtraAction
-from planner.web.grid.sections import PlanSection
+from planner.web.grid.sections import PlanSection, Tab
 
 
 def with_recommendation(questions: Iterable[Question]) -> list[tuple[Question, Fix]]:
@@ -23,8 +23,8 @@ def with_recommendation(questions: Iterable[Question]) -> list[tuple[Question, F
     return [(question, offers[0].fix) for question, offers in offered if len(offers) == 1]
 
 
-def use_recommended(section: PlanSection, code: UUID, terms: Terms) -> ExtraAction:
-    """Return an action that fills a plan section's missing values with recommended values.
+def use_recommended(section: PlanSection, tab: Tab, code: UUID, terms: Terms) -> ExtraAction:
+    """Return an action that fills a tab's missing values with recommended values.
 
     A value is filled only if exactly one automatic fix applies to it. ``code`` is the plan's UUID,
     and ``terms`` holds the team policy, date and project stage for checking the rules.
@@ -34,7 +34,7 @@ def use_recommended(section: PlanSection, code: UUID, terms: Terms) -> ExtraActi
         links = PlanLinks(plan, code)
         findings = rules.check(plan, *terms).all_findings
         page_findings = [
-            finding for finding in findings if section.shows_findings_of(links.section(finding))
+            finding for finding in findings if links.is_shown_on(finding, section, tab)
         ]
         fixes = []
         for question, fix in with_recommendation(questions_of(page_findings, links)):

@@ -90,7 +90,7 @@ def tab_page(
     if wants_fragment(request):
         return findings_response(request, opened, location, form, latest_acceptances)
     if "recommended" in request.POST:
-        form.actions.append(use_recommended(section, code, opened.terms))
+        form.actions.append(use_recommended(section, tab, code, opened.terms))
     elif FILL in request.POST:
         form.actions.append(fill_empty_addresses(form, other_clusters(opened.row, request.user)))
     elif any(button in request.POST for button in BUTTONS):

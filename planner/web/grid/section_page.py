@@ -49,7 +49,7 @@ def findings_panel(
     plan: Plan,
     report: Report,
     links: PlanLinks,
-    section: PlanSection,
+    location: tuple[PlanSection, Tab],
     subject: str,
     *,
     has_memory_chart: bool,
@@ -60,15 +60,16 @@ def findings_panel(
     and only findings about that item are included. A page with the memory chart also lists a
     shortfall, whichever page that belongs to.
     """
+    section, tab = location
     page_findings = [
-        finding for finding in report.findings if section.shows_findings_of(links.section(finding))
+        finding for finding in report.findings if links.is_shown_on(finding, section, tab)
     ]
     subject_findings = [finding for finding in page_findings if is_about(finding.subject, subject)]
     questions = questions_of(subject_findings, links)
     later_stage_findings = [
         finding
         for finding in report.later
-        if section.shows_findings_of(links.section(finding)) and is_about(finding.subject, subject)
+        if links.is_shown_on(finding, section, tab) and is_about(finding.subject, subject)
     ]
     memory_findings = [
         finding
@@ -238,7 +239,7 @@ def _findings_context(
     has_memory_chart = tab.slug in WITH_MEMORY_CHART and tab.slug == section.slug
     return {
         **findings_panel(
-            plan, report, links, section, form.subject(plan), has_memory_chart=has_memory_chart
+            plan, report, links, location, form.subject(plan), has_memory_chart=has_memory_chart
         ),
         "meter": chart_memory(plan, links) if has_memory_chart else None,
         "result_tab": tab.slug,

@@ -75,10 +75,6 @@ class PlanSection:
     def title(self) -> str:
         return PAGE_TITLES[self.slug]
 
-    def shows_findings_of(self, other: "PlanSection") -> bool:
-        """Return True for the section itself. NICs and networks also cause each other's faults."""
-        return other is self or other.page == self.page == "networks"
-
     @property
     def blocks(self) -> tuple[Block, ...]:
         return tuple(block for tab in self.tabs for block in tab.blocks)

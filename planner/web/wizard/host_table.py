@@ -126,7 +126,7 @@ class HostTable(RowTable):
             return
         field = self.field(key, "planned_memory")
         if not cells["memory"]:
-            self.form.add_error(field, "Enter the memory that the host has today too")
+            self.form.add_error(field, "Also enter the host's current memory")
         elif cells["planned_memory"] < cells["memory"]:
             message = f"Enter at least today's {gib(cells['memory'])}, or leave this empty"
             self.form.add_error(field, message)

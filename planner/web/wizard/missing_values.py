@@ -55,7 +55,7 @@ def decisive_question(opened: OpenedPlan) -> MissingValue | None:
         return None
     finding = next(finding for finding in report.at(Level.UNKNOWN) if finding.rule.worst in GRAVE)
     if is_guess(finding):
-        text = finding.rule.title
+        text = finding.rule.remedy
         url = reverse("plan-wizard", args=[code, step_of(finding.rule, opened.plan)])
     else:
         text = question_sentence(finding.subject, finding.missing or "")

@@ -170,4 +170,4 @@ def migration(plan: Plan) -> Summary:
     source = SOURCES[source_platform(plan)]
     kept_count = len(kept_hosts(plan))
     kept = pluralize(kept_count, "kept host") if kept_count else ""
-    return Summary(source, _join(f"{source} with {METHODS[chosen_method(plan)].title}", kept))
+    return Summary(source, _join(source, METHODS[chosen_method(plan)].title, kept))

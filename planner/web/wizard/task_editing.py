@@ -15,6 +15,7 @@ from planner.change_plan import ChangePlan, Task, change_plan
 from planner.change_plan.editing import ForbiddenMoveError, move_task, with_suggestions
 from planner.core.caching import copy_cached
 from planner.core.plan import Plan
+from planner.models import Plan as PlanRow
 from planner.schema import OwnWork
 from planner.services.plans.started_waves import started_turns
 from planner.services.plans.stored_plan import snapshot
@@ -39,9 +40,9 @@ NEIGHBOR_CHANGED = (
 )
 
 
-def tasks_url(opened: OpenedPlan, **query: str) -> str:
+def tasks_url(row: PlanRow, **query: str) -> str:
     given = {name: value for name, value in query.items() if value}
-    return reverse("plan-wizard", args=[opened.row.code, tasks_step(opened.plan).slug], query=given)
+    return reverse("plan-wizard", args=[row.code, tasks_step(row.document).slug], query=given)
 
 
 @recoverable_form_page
@@ -49,17 +50,17 @@ def tasks_url(opened: OpenedPlan, **query: str) -> str:
 def page(request: PageRequest, code: UUID, form_class: type[TaskForm]) -> HttpResponse:
     opened = open_plan(request, code)
     is_post = request.method == "POST"
-    if not (is_post or opened.editable or form_class is MigrationForm):
+    if not (is_post or opened.editable or form_class.is_in_navigation):
         raise Http404
     if not _applies(form_class, opened.plan):
-        return redirect(tasks_url(opened))
+        return redirect(tasks_url(opened.row))
 
     def build_form(data: QueryDict | None, *, query: QueryDict, plan: Plan) -> TaskForm:
         return form_class(data, query=query, plan=plan)
 
     form = current_form(request, opened, build_form)
     if form is None:
-        return redirect(tasks_url(opened))
+        return redirect(tasks_url(opened.row))
     if is_post and save_form(request, opened, form):
         return redirect(_back_url(request, opened, form.task_key))
     back_url = _back_url(request, opened, form.task_key or form.initial["after"] or "")
@@ -75,7 +76,7 @@ def _applies(form_class: type[TaskForm], plan: Plan) -> bool:
 def _back_url(request: PageRequest, opened: OpenedPlan, task_key: str) -> str:
     if route := ROUTES_BY_ORIGIN.get(request.GET.get("from", "")):
         return reverse(route, args=[opened.row.code])
-    return tasks_url(opened, task=task_key)
+    return tasks_url(opened.row, task=task_key)
 
 
 @plan_page
@@ -93,7 +94,7 @@ def order(request: PageRequest, code: UUID) -> HttpResponse:
         _regroup(request, opened, seen.plan.work)
     elif (direction := request.POST.get("move", "")) in ("earlier", "later"):
         return _move(request, opened, seen, direction)
-    return redirect(tasks_url(opened))
+    return redirect(tasks_url(opened.row))
 
 
 def _regroup(request: PageRequest, opened: OpenedPlan, work: OwnWork) -> None:
@@ -117,11 +118,11 @@ def _move(
     task = change.find(seen.follow(seen_key) or "")
     if task is None:
         messages.error(request, f"Nothing was moved. {seen.loss(seen_key)}")
-        return redirect(tasks_url(opened))
+        return redirect(tasks_url(opened.row))
     seen_neighbor = _neighbor_key(change_plan(seen.plan), seen_key, direction)
     if seen.follow(seen_neighbor) != _neighbor_key(change, task.key, direction):
         messages.error(request, NEIGHBOR_CHANGED)
-        return redirect(tasks_url(opened, task=task.key))
+        return redirect(tasks_url(opened.row, task=task.key))
     try:
         moved = move_task(
             opened.plan,
@@ -131,7 +132,7 @@ def _move(
         )
     except ForbiddenMoveError as error:
         messages.error(request, f"The task was not moved. {error}")
-        return redirect(tasks_url(opened, task=task.key))
+        return redirect(tasks_url(opened.row, task=task.key))
     message, level = f"“{task.title}” was moved {direction}.", messages.SUCCESS
     if worse := _with_more_downtime(change, change_plan(moved)):
         message += f" {ChangePlan(tasks=worse).downtime_statement}"
@@ -140,8 +141,8 @@ def _move(
     if (stored := snapshot(opened.row)) == moved:  # The next page needs the same simulation.
         copy_cached(change_plan, moved, stored)
     if worse:
-        return redirect(tasks_url(opened, task=worse[0].key))
-    return redirect(tasks_url(opened, task=task.key, moved=direction if is_saved else ""))
+        return redirect(tasks_url(opened.row, task=worse[0].key))
+    return redirect(tasks_url(opened.row, task=task.key, moved=direction if is_saved else ""))
 
 
 def _neighbor_key(change: ChangePlan, key: str, direction: str) -> str:

@@ -36,11 +36,11 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     if not is_post and not opened.editable:
         raise Http404
     if not opened.plan.has_tasks:
-        return redirect(tasks_url(opened))
+        return redirect(tasks_url(opened.row))
     build = partial(WaveForm, dates=project_dates(opened.row), started=started_waves(opened.row))
     form = current_form(request, opened, build)
     if form is None or not form.is_bound:
-        return redirect(tasks_url(opened, task=request.GET.get("key", "")))
+        return redirect(tasks_url(opened.row, task=request.GET.get("key", "")))
     if _is_outdated(request, opened, form) and not form.is_held_back:
         form.hold_back(WAVES_CHANGED)
     if is_post and save_form(request, opened, form):
@@ -49,8 +49,8 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
             messages.warning(request, reason)
         elif saved.version == opened.row.version:
             messages.info(request, "Nothing was changed. Select another wave or date first.")
-        return redirect(tasks_url(opened, task=_wave_to_show(form)))
-    return render_form(request, opened, form, tasks_url(opened, task=form.task_key))
+        return redirect(tasks_url(opened.row, task=_wave_to_show(form)))
+    return render_form(request, opened, form, tasks_url(opened.row, task=form.task_key))
 
 
 def _unmet_date(row: PlanRow, form: WaveForm) -> str:
