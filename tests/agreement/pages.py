@@ -10,6 +10,7 @@ import re
 import openpyxl
 from django.urls import reverse
 
+from planner.web.wizard.steps import tasks_step
 from tests.agreement.phrases import (
     days,
     downtime,
@@ -41,8 +42,8 @@ def from_changes(tasks):
             }
 
 
-def from_last_step(web, row):
-    url = reverse("plan-wizard-result", args=[row.code])
+def from_task_list(web, row):
+    url = reverse("plan-wizard", args=[row.code, tasks_step(row.document).slug])
     page = html(web.get(url, {"task": "move_vms.pilot"}))
     for link in page.xpath("//*[@id='tasks']//li/a"):
         title = plain(link.find("b").text)
@@ -64,7 +65,7 @@ def from_last_step(web, row):
         }
 
 
-def from_migration_page(web, row):
+def from_waves_page(web, row):
     page = html(web.get(reverse("plan-move", args=[row.code])))
     for line in page.xpath("//tr[starts-with(@id, 'wave-')]"):
         cells = {cell.get("data-label"): text_of(cell) for cell in line.findall("td")}

@@ -56,8 +56,8 @@ def waves_by_output(job):
     from_steps = documents.from_change_tasks if job.plan.is_change else documents.from_wave_steps
     outputs = {
         "changes": pages.from_changes(job.changes["tasks"]),
-        "last step": pages.from_last_step(job.web, job.row),
-        "Migration page": pages.from_migration_page(job.web, job.row),
+        "task list": pages.from_task_list(job.web, job.row),
+        "Waves page": pages.from_waves_page(job.web, job.row),
         "workbook": pages.from_workbook(job.workbook),
         "calendar file": pages.from_calendar(job.calendar),
         "order of work": documents.from_order_of_work(job.document),
@@ -70,8 +70,7 @@ def waves_by_output(job):
 def failover_by_output(job):
     task_rows = openpyxl.load_workbook(io.BytesIO(job.workbook))["Tasks"].values
     texts = {
-        "last step": text_of(html(job.get("plan-wizard-result"))),
-        "Migration page": text_of(html(job.get("plan-move"))),
+        "Migration step": text_of(html(job.get("plan-wizard-migration"))),
         "workbook": " ".join(str(cell) for row in task_rows for cell in row),
         "calendar file": job.calendar.decode().replace("\r\n ", "").replace("\\,", ","),
         "build plan": " ".join(texts_of(job.document)),

@@ -10,7 +10,7 @@ from tests.second_week.projects import export
 def move_vm(week, person):
     """Move a VM to another wave. The texts of both waves stay with those waves."""
     task = week.random.choice(week.board.waves)
-    page = person.open(week.url("plan-wizard-result", task=task.number))
+    page = person.open(week.tasks_url(task=task.number))
     selects = page.xpath("//*[@id='task-wave']//select[not(@disabled)]")
     if not selects:  # The wave has started.
         return
@@ -37,7 +37,7 @@ def _move_texts(week, old_waves, new_waves):
 
 
 def regroup(week, person):
-    buttons = person.open(week.url("plan-wizard-result")).xpath("//button[@value='waves']")
+    buttons = person.open(week.tasks_url()).xpath("//button[@value='waves']")
     if buttons:
         yield
         person.submit(next(buttons[0].iterancestors("form")), {"reset": "waves"})

@@ -11,6 +11,7 @@ from lxml import html
 from planner.change_plan import change_plan, dated_tasks
 from planner.core.plan import Plan
 from planner.services.project_dates import project_dates
+from planner.web.wizard.steps import tasks_step
 from tests.second_week.board import Board, parts_of_change, parts_of_migration
 from tests.second_week.person import Person
 from tests.support.projects import reloaded
@@ -99,6 +100,9 @@ class Week:
 
     def url(self, name, *arguments, **query):
         return reverse(name, args=[self.option.code, *arguments], query=query)
+
+    def tasks_url(self, **query):
+        return self.url("plan-wizard", tasks_step(self.plan).slug, **query)
 
     def log(self, line):
         print(line)  # noqa: T201 - pytest shows the story of a week that fails

@@ -138,7 +138,7 @@ def set_copy_rate(week, person):
 
 
 def _task_buttons(week, person, task):
-    page = person.open(week.url("plan-wizard-result", task=task.number))
+    page = person.open(week.tasks_url(task=task.number))
     return page.find_class("task-actions")[0]
 
 

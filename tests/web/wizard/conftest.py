@@ -7,6 +7,7 @@ from django.urls import reverse
 
 from planner.core.assumptions import confirm_edited
 from planner.services.plans.saving import create_plan
+from planner.services.releases import release_plan
 from planner.sizing import quick_start
 from tests.web.wizard.pages import visit
 
@@ -17,14 +18,26 @@ def store(team, alice):
 
 
 @pytest.fixture
+def publish(store, alice):
+    """Store a plan and publish it, so that its changes need a review."""
+
+    def store_and_publish(plan):
+        row = store(plan)
+        release_plan(row=row, by=alice, status="approval")
+        return row
+
+    return store_and_publish
+
+
+@pytest.fixture
 def row(store):
     """Return a plan that holds only the default answers, whose changes need no review."""
     return store(quick_start({}))
 
 
 @pytest.fixture
-def edited(store):
-    """Return a plan with entered answers and a manual edit, whose changes need a review."""
+def edited(publish):
+    """Return a published plan with entered answers and a manual edit."""
     plan = quick_start(
         {
             "client": "Fabrikam",
@@ -36,7 +49,7 @@ def edited(store):
         }
     )
     edited = replace(plan, host=replace(plan.host, time_source="ntp.fabrikam.com"))
-    return store(confirm_edited(plan, edited))
+    return publish(confirm_edited(plan, edited))
 
 
 @pytest.fixture

@@ -9,6 +9,8 @@ from tests.support.projects import a_bare_project, accept, plans_of, release
 from tests.support.stored import now
 from tests.web.wizard.pages import browser_of, open_step
 
+OPEN_DETAIL = "//nav[@aria-label='Details']//a[@aria-current]"
+
 
 @pytest.mark.parametrize("headers", [{}, {"HX-Request": "true"}])
 def test_stranger_gets_404(row, mallory, headers):
@@ -28,9 +30,9 @@ def test_viewer_sees_build_plan_but_cannot_save(row, bob):
 
     assert page.send(nodes="4").status_code == 404
     assert page.row.version == 1
-    assert open_step(page.client, row, "nodes").path == reverse("plan", args=[row.code])
+    assert open_step(page.client, row, "nodes").texts(OPEN_DETAIL) == ["Each node"]
     result = open_step(page.client, row, "build-plan")
-    assert "Download PDF" in result.text
+    assert "Download build plan" in result.texts("//main")[0]
     assert not result.tree.xpath("//*[contains(@class, 'design-summary')]//a")
 
 
@@ -60,4 +62,4 @@ def test_closed_option_is_read_only(web, team, alice):
 
     assert refused.status_code == 404
     assert refused.context["is_closed"]
-    assert open_step(web, plans["B"], "nodes").path == reverse("plan", args=[plans["B"].code])
+    assert open_step(web, plans["B"], "nodes").texts(OPEN_DETAIL) == ["Each node"]

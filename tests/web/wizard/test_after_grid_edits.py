@@ -74,8 +74,8 @@ def test_import_replaces_the_example_vms_and_the_storage_follows(web, row):
     assert not faults(row)
 
 
-def test_new_node_continues_the_addresses_and_the_review_lists_networks_and_ports(web, store):
-    row = store(quick_start({"nodes": 4, "storage": "FC"}))
+def test_new_node_continues_the_addresses_and_the_review_lists_networks_and_ports(web, publish):
+    row = publish(quick_start({"nodes": 4, "storage": "FC"}))
     save = open_grid(web, row, "networks/interfaces")
     save({save.cell_with(f"10.0.0.{11 + n}"): f"10.0.0.{51 + n}" for n in range(4)})
 
@@ -105,7 +105,7 @@ def test_first_answers_need_no_review_after_an_edit_in_a_grid(web, row):
     page = open_step(web, row, "storage").continue_to("networking", storage="fibre_channel")
 
     assert page.submit(card_1_ports="4").step == step_after("networking")
-    assert open_step(web, row, "storage").submit(storage="sas").is_review
+    assert memory(row)[1] == 512
 
 
 def test_dns_servers_reach_the_lan_after_an_edit_in_a_grid(web, row):

@@ -180,13 +180,13 @@ def test_passed_checks_ignore_spare_ports_but_not_live_migration_over_iscsi():
     assert ("No single cable" in passed, "dedicated" in passed) == (True, False)
 
 
-def test_model_that_is_checked_only_on_some_nodes_is_an_open_question(web, store):
+def test_model_that_is_checked_only_on_some_nodes_counts_as_not_checked(web, store):
     plan = quick_start({"certification": "server certified, NIC certified, array certified"})
     row = store(replace_at(plan, ("nodes", 1, "certification"), None))
 
     checks = dict(open_step(web, row, "certification").checks)
 
-    assert checks["Open question"].startswith("The server has not been checked")
+    assert checks["Not checked"].startswith("The server has not been checked")
 
 
 def test_last_step_claims_only_failures_that_the_cluster_survives(web, store):

@@ -14,6 +14,7 @@ from planner.rules import check
 from planner.schema import Vm, VmDisk
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import add_option
+from planner.sizing import quick_start
 from planner.web.wizard.certification import models_of
 from tests.support.builders import EXAMPLES
 from tests.support.stored import now
@@ -93,8 +94,8 @@ def test_one_change_per_step_takes_effect_and_changes_nothing_else(web, store, n
         ),
     ],
 )
-def test_redesign_is_saved_only_after_its_review(web, store, name, step, typed, read):
-    row = store(example(name))
+def test_redesign_is_saved_only_after_its_review(web, publish, name, step, typed, read):
+    row = publish(example(name))
     before = now(row)
 
     review = open_step(web, row, step).submit(**typed)
@@ -167,14 +168,15 @@ def test_first_client_name_is_saved_without_question(web, row):
 
 
 def test_client_name_is_corrected_without_question_until_an_option_is_shared(
-    web, edited, alice, mallory
+    web, store, alice, mallory
 ):
-    option = add_option(row=edited, by=alice)
+    row = store(quick_start({"client": "Fabrikam"}))
+    option = add_option(row=row, by=alice)
 
-    private = open_step(web, edited, "project").submit(client="Fabricam Foods")
+    private = open_step(web, row, "project").submit(client="Fabricam Foods")
     Guest.objects.create(plan=option, user=mallory, role="viewer")
-    shared = open_step(web, edited, "project").submit(client="Contoso")
+    shared = open_step(web, row, "project").submit(client="Contoso")
 
     assert (private.step, private.row.client_since_at) == (step_after("project"), None)
     assert "Is this a new name or a different client?" in shared.text
-    assert now(edited).client.name == "Fabricam Foods"
+    assert now(row).client.name == "Fabricam Foods"

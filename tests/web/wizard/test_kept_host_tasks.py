@@ -1,4 +1,4 @@
-"""The turns of kept hosts on the wizard's last step and on the Migration page."""
+"""The turns of kept hosts on the Migration step and on the Waves page."""
 
 import pytest
 from django.urls import reverse
@@ -30,7 +30,7 @@ def test_wizard_leads_to_a_priced_proposal_and_a_build_plan(web, team, alice, en
     edit(web, page.row, {"use-estimates": ""})
 
     titles = [task.title for task in change_plan(now(page.row)).tasks if task.kind == "add_node"]
-    build_plan = page.follow("View and print").response.text
+    build_plan = page.follow("Next").follow("View and print").response.text
     assert len(titles) == joins
     assert all(title in page.text and title in build_plan for title in titles)
     assert (
@@ -39,22 +39,21 @@ def test_wizard_leads_to_a_priced_proposal_and_a_build_plan(web, team, alice, en
 
 
 @pytest.mark.parametrize("build", [one_kept_host, three_esxi_hosts])
-def test_both_pages_state_failover_and_each_rollback_deadline(web, store, build):
+def test_step_states_failover_and_both_pages_the_rollback_deadline(web, store, build):
     row = store(build())
     create(web, row)
     change = dated_tasks(now(row), project_dates(row))
     pilot = change.waves[0]
 
-    tasks = open_step(web, row, "build-plan", task=pilot.number)
-    migration = tasks.follow("Timeline")
+    tasks = open_step(web, row, "migration", task=pilot.number)
+    waves = tasks.follow("Waves")
 
     *periods, no_return = tasks.texts(LIMITS)
     assert periods == [period.statement for period in change.periods_without_failover]
     assert no_return == change.no_return_statement
-    assert migration.texts(LIMITS) == tasks.texts(LIMITS)
     assert date(change.rollback_deadline(pilot)) in dict(tasks.checks)["Rollback"]
     for number, wave in enumerate(change.waves, 1):
-        (details,) = migration.texts(f"//*[@id='wave-{number}']//details")
+        (details,) = waves.texts(f"//*[@id='wave-{number}']//details")
         assert date(change.rollback_deadline(wave)) in details
 
 
@@ -70,11 +69,12 @@ def test_refusal_links_to_the_step_that_remedies_it(web, store, build, answers, 
     row = store(plan)
     (reason,) = (" ".join(text.split()) for text in change_plan(plan).obstacles)
 
-    page = open_step(web, row, "build-plan")
     link = f"Open the {step.capitalize()} step"
-    assert page.texts("//p[contains(@class, 'alert')]") == [f"{reason} {link}"]
-    assert not page.texts("//*[@id='tasks']")
-    assert "cluster can be built" not in page.text
+    for slug in ("migration", "build-plan"):
+        page = open_step(web, row, slug)
+        assert page.texts("//p[contains(@class, 'alert')]") == [f"{reason} {link}"]
+        assert not page.texts("//*[@id='tasks']")
+        assert "cluster can be built" not in page.text
     assert "cluster can be built" not in web.get(row.get_absolute_url()).text
 
     page = page.follow(link)

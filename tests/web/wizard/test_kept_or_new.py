@@ -204,8 +204,10 @@ def test_only_a_change_asks(web, team, alice):
         ("networking", "switch_origin", "LAN switches set to “New”", "Replace LAN-A and LAN-B"),
     ],
 )
-def test_review_describes_a_replacement_and_no_upgrade(web, store, step, field, summary, sentence):
-    row = store(with_value(today(), "switches/*/model", "Old 24"))
+def test_review_describes_a_replacement_and_no_upgrade(
+    web, publish, step, field, summary, sentence
+):
+    row = publish(with_value(today(), "switches/*/model", "Old 24"))
 
     review = open_step(web, row, step).submit(**{field: "new"}).response.context["review"]
 

@@ -1,4 +1,4 @@
-"""The last step of a migration: its tasks, a wave's VMs, and its settings."""
+"""The Migration step: its tasks, a wave's VMs, and its settings."""
 
 from dataclasses import replace
 from datetime import date
@@ -26,7 +26,14 @@ from planner.sizing import quick_start
 from tests.change_plan.replacements import offline_move, waves_of
 from tests.support.progress import open_progress
 from tests.web.wizard.pages import browser_of, open_step
-from tests.web.wizard.test_task_editing import messages, open_form, press, select, stored
+from tests.web.wizard.test_task_editing import (
+    TASK_CONTROLS,
+    messages,
+    open_form,
+    press,
+    select,
+    stored,
+)
 
 WAVES = {"pilot": ("Wiki",), "wave-2": ("Db1", "Db2", "Mail"), "wave-3": ("Web-1", "Web-2")}
 PILOT, SECOND, THIRD = (f"move_vms.{name}" for name in WAVES)
@@ -67,7 +74,7 @@ def entered(page):
     return dict(form.form_values())
 
 
-def test_last_step_has_dated_tasks_a_deadline_and_recommendations(web, store):
+def test_step_has_dated_tasks_and_a_deadline_and_leads_to_the_recommendations(web, store):
     plan = with_value(migration(vmware_ends_on="2031-03-20"), "quorum/witness/type", "none")
 
     page = select(web, store(plan), SECOND)
@@ -84,7 +91,7 @@ def test_last_step_has_dated_tasks_a_deadline_and_recommendations(web, store):
         "100 GiB",
         "Restore from backup",
     ]
-    assert stored(press(page, "Apply the changes").row).quorum.witness.type != "none"
+    assert stored(press(page.follow("Next"), "Apply the changes").row).quorum.witness.type != "none"
 
 
 def test_each_vm_of_a_mixed_wave_shows_its_own_method_and_the_wave_its_downtime(web, store):
@@ -202,7 +209,7 @@ def test_finished_task_of_a_change_says_so(web, team, alice):
 def test_hundred_waves_are_shortened_searched_and_listed_in_one_select(web, store):
     row = store(migration(web_count=100, max_vms_per_wave=1))
 
-    page = open_step(web, row, "build-plan", find="web-57")
+    page = open_step(web, row, "build-plan", find="web-57")  # as in an older bookmark
 
     assert len(page.tree.xpath("//*[@id='tasks']//li")) < 15
     assert len(page.tree.xpath("//*[@id='task-wave']//select")) == 1
@@ -219,7 +226,8 @@ def test_viewer_sees_the_vms_without_controls(row, team, bob):
     page = select(browser_of(bob), row, THIRD)
 
     assert page.texts("//*[@class='wave-vms']/tbody//th") == ["Web-1", "Web-2"]
-    assert not page.tree.xpath("//*[@id='task-wave']//select | //a[contains(@href, '/tasks/')]")
+    assert not page.tree.xpath("//*[@id='task-wave']//select")
+    assert page.texts(TASK_CONTROLS) == ["Method", "Dates"]
 
 
 def test_settings_are_checked_merged_and_lead_back(web, row):
@@ -244,7 +252,7 @@ def test_settings_are_checked_merged_and_lead_back(web, row):
 def test_new_cluster_links_to_its_closed_dates(web, store):
     row = store(quick_start({}))
 
-    press(select(web, row, "").follow("Enter closed dates"), "Save", holidays="DE-BY")
+    press(select(web, row, "").follow("Dates"), "Save", holidays="DE", holiday_region="DE-BY")
 
     assert stored(row).work.holidays == "DE-BY"
 

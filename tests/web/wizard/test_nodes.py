@@ -2,6 +2,7 @@
 
 import pytest
 
+from planner.services.releases import release_plan
 from planner.sizing import quick_start
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step
@@ -105,7 +106,9 @@ def test_owned_checkbox_can_be_cleared(web, unlike):
     assert not any(node.owned for node in now(unlike).nodes)
 
 
-def test_review_names_the_nodes_that_change(web, unlike):
+def test_review_names_the_nodes_that_change(web, unlike, alice):
+    release_plan(row=unlike, by=alice, status="approval")
+
     review = open_step(web, unlike, "nodes").submit(server_2_memory="512")
 
     assert review.texts("//*[@class='lede']")[0].startswith("512 GiB of memory in HV02")

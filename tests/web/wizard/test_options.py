@@ -8,6 +8,7 @@ from django.urls import reverse
 from planner.models import Guest
 from planner.rules import check
 from planner.services.plans.saving import save_plan
+from planner.services.releases import release_plan
 from tests.support.projects import plans_of
 from tests.support.stored import now
 from tests.web.wizard.pages import browser_of, open_step
@@ -72,10 +73,8 @@ def test_vms_of_new_option_reach_the_original(web, row):
 
 def test_vm_change_resizes_every_option_and_is_undone_in_all(web, row, option):
     before = [now(row), now(option)]
-    review = with_small_vms(web, row, 200)
-    assert review.texts("//*[@class='effects']//p[strong='Option B:']")
 
-    page = review.submit("Apply")
+    page = with_small_vms(web, row, 200)
 
     assert vm_counts(row) == [208, 208]
     assert "This also changed option B." in page.text
@@ -87,9 +86,11 @@ def test_vm_change_resizes_every_option_and_is_undone_in_all(web, row, option):
     assert [now(row), now(option)] == before
 
 
-def test_vm_change_keeps_vm_that_only_the_other_option_has(web, row, option, mallory):
+def test_vm_change_keeps_vm_that_only_the_other_option_has(web, row, option, alice, mallory):
+    release_plan(row=option, by=alice, status="approval")
     Guest.objects.create(plan=option, user=mallory, role="editor")
     review, plan = with_small_vms(web, row, 35), now(option)
+    assert review.texts("//*[@class='effects']//p[strong='Option B:']")
     vms = (*plan.vms, replace(plan.vms[-1], name="Edited"))
     save_plan(row=option, plan=replace(plan, vms=vms), version=option.version, by=mallory)
 

@@ -38,7 +38,7 @@ def test_last_step_with_advice_opens_on_the_entered_design_and_its_download(web,
     page = open_step(web, row, "build-plan")
 
     buttons = page.texts("//*[@class='lede']/following-sibling::*[1]//*[contains(@class, 'btn')]")
-    assert buttons == ["Download PDF", "View and print", "Share"]
+    assert buttons == ["Download build plan", "View and print"]
     assert page.tree.xpath("//input[@name='shown'][@checked]/@value") == ["before"]
 
 

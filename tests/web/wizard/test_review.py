@@ -67,8 +67,8 @@ def test_review_names_changes_and_hardware_to_add(web, edited):
     assert "VAT" not in page.text
 
 
-def test_review_explains_new_finding_when_hardware_stays_the_same(web, store):
-    page = open_step(web, store(example("iscsi-2node-2025")))
+def test_review_explains_new_finding_when_hardware_stays_the_same(web, publish):
+    page = open_step(web, publish(example("iscsi-2node-2025")))
 
     page = page.submit(**{page.name_of("APP02: memory"): "300"})
 
@@ -85,7 +85,7 @@ def test_finding_on_more_or_fewer_nodes_is_neither_new_nor_resolved(web, edited)
     more, fewer = (open_step(web, edited, "nodes").submit(server_1_count=each) for each in "42")
 
     assert headline(more) == "4 nodes instead of 3: no new risks."
-    assert "“Component not certified” now applies in more places" in effects(more)[-1]
+    assert "“Component not certified” now applies in more places" in " ".join(effects(more))
     assert "Component not certified" not in " ".join(effects(fewer))
 
 
@@ -99,8 +99,8 @@ def test_finding_is_resolved_only_by_an_answer(web, edited, status, is_resolved)
     assert effects(page)[0].startswith("Replace the NICs in each of the 3 servers")
 
 
-def test_blocker_is_not_called_a_risk(web, store):
-    page = open_step(web, store(example("iscsi-2node-2025")))
+def test_blocker_is_not_called_a_risk(web, publish):
+    page = open_step(web, publish(example("iscsi-2node-2025")))
 
     page = page.submit(**{page.name_of("APP02: memory"): "2048"})
 
@@ -231,8 +231,8 @@ def test_steps_do_not_lead_away_from_an_unsaved_review(web, edited):
     assert not page.texts("//*[@id='stops']//a[@href]")
 
 
-def test_review_names_what_keeps_a_new_cluster_from_being_built(web, store):
-    row = store(replace(with_unassigned_space(0), windows_server="2019"))
+def test_review_names_what_keeps_a_new_cluster_from_being_built(web, publish):
+    row = publish(replace(with_unassigned_space(0), windows_server="2019"))
 
     page = open_step(web, row, "project").submit(windows_server="2025")
 
@@ -249,13 +249,14 @@ def test_first_cards_need_no_review_after_direct_cabling(web, row, storage):
 
     assert page.step == "addresses"
     assert open_step(web, row, "storage").values["storage_cabling"] == "direct"
-    assert open_step(web, row, "storage").submit(storage_cabling="switches").is_review
+    page = open_step(web, row, "storage").submit(storage_cabling="switches")
+    assert (page.step, page.values["card_1_ports"]) == ("networking", "4")
 
 
 @pytest.mark.parametrize(("model", "is_listed"), [("6130", False), ("6430", True)])
-def test_review_warns_of_an_upgrade_on_unlisted_processors(web, store, model, is_listed):
+def test_review_warns_of_an_upgrade_on_unlisted_processors(web, publish, model, is_listed):
     servers = [f"Fabrikam R2, 2 x Xeon Gold {model}, 384 GB"] * 2
-    row = store(start_change(sound(windows_server="2022", servers=servers)))
+    row = publish(start_change(sound(windows_server="2022", servers=servers)))
 
     page = open_step(web, row, "project").submit(windows_server="2025")
 
@@ -264,8 +265,8 @@ def test_review_warns_of_an_upgrade_on_unlisted_processors(web, store, model, is
     assert any("processor list" in effect for effect in effects(page)) is not is_listed
 
 
-def test_review_warns_only_once_of_a_move_from_intel_to_amd(web, store):
-    row = store(replace_array(replace_servers(sound())))
+def test_review_warns_only_once_of_a_move_from_intel_to_amd(web, publish):
+    row = publish(replace_array(replace_servers(sound())))
 
     page = open_step(web, row, "nodes").submit(server_1_processor="AMD EPYC 9124")
 

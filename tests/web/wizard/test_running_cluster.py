@@ -223,7 +223,7 @@ def test_unchanged_option_has_no_tasks_and_offers_the_recommendations(web, today
     page = post_changes(web, today, planned="other")
 
     assert heading(page) == "There is nothing to do yet"
-    assert "Download the change plan" not in page.text
+    assert "Download change plan" not in page.texts("//main")[0]
     assert "We recommend 3 changes" in page.follow("Find fixes").texts("//h2")
 
 
@@ -271,7 +271,7 @@ def test_change_plan_leads_with_what_stands_in_the_way(web, store, change, headl
 
     assert heading(page).endswith(headline)
     assert text in page.text
-    assert ("Download the change plan" in page.text) is (change is not with_blocker)
+    assert ("Download change plan" in page.texts("//main")[0]) is (change is not with_blocker)
 
 
 def test_lack_of_space_is_in_the_headline_and_leads_to_the_storage(web, store):
@@ -285,8 +285,8 @@ def test_lack_of_space_is_in_the_headline_and_leads_to_the_storage(web, store):
     assert web.get(link).status_code == 200
 
 
-def test_review_says_that_a_version_needs_a_new_cluster(web, store):
-    row = store(replace_servers(running_cluster(windows_server="2019")))
+def test_review_says_that_a_version_needs_a_new_cluster(web, publish):
+    row = publish(replace_servers(running_cluster(windows_server="2019")))
 
     review = open_step(web, row, "project").submit(windows_server="2025")
 

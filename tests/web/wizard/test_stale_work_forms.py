@@ -87,7 +87,7 @@ def test_saving_again_replaces_only_the_conflicting_value(web, store, route, que
     assert page.summary
     assert now(row).work == their_work
     press(page, "Save")
-    (saved,) = open_page(web, row, route, **query).tree.xpath("//*[@class='page-narrow']/form")
+    (saved,) = open_page(web, row, route, **query).tree.xpath("//main//form[.//@name='version']")
     values = dict(saved.form_values())
     for name, value in (theirs | mine).items():
         assert values[name].strip() == str(value)

@@ -13,11 +13,13 @@ from planner.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from planner.services.approval import answer_review, approvals, request_review
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project
+from planner.web.wizard.steps import tasks_step
 from tests.change_plan.own_work import LARGE_NODE, SMALL_NODE, improved, with_work
 from tests.change_plan.test_tasks import more_memory, sound
 from tests.support.edits import edited
 from tests.web.wizard.pages import Page, browser_of, open_step, text_of, visit
 
+TASK_CONTROLS = "//*[@*[contains(., '/tasks/')]]"
 OWN_TASK = {"title": "Call the client", "minutes": "15", "downtime": "none"}
 WINDOW = {"days": ["sunday"], "starts": "6:00", "hours": "4", "first_day": "2027-03-01"}
 
@@ -37,7 +39,7 @@ def stored(row):
 
 
 def select(web, row, key):
-    return open_step(web, row, "build-plan", task=key)
+    return open_step(web, row, tasks_step(row.document).slug, task=key)
 
 
 def open_form(web, row, name, **query):
@@ -45,7 +47,8 @@ def open_form(web, row, name, **query):
 
 
 def press(page, label, **typed):
-    (button,) = (each for each in page.tree.iter("button") if label in text_of(each))
+    buttons = page.tree.xpath("//button[not(@aria-hidden)]")
+    (button,) = (each for each in buttons if label in text_of(each))
     form = next(button.iterancestors("form"))
     assert typed.keys() <= set(form.inputs.keys())
     data = dict(form.form_values()) | typed | {button.get("name", "save"): button.get("value", "")}
@@ -126,7 +129,7 @@ def test_viewer_reads_the_edits_but_cannot_change_them(store, bob):
     page = select(web, row, LARGE_NODE)
 
     assert ("Your note", "<b>Riser</b>") in page.checks
-    assert "/tasks/" not in page.response.text
+    assert page.texts(TASK_CONTROLS) == ["Dates"]
     for name in ("order", "edit", "own", "omit", "window"):
         assert web.post(reverse(f"plan-tasks-{name}", args=[row.code]), data).status_code == 404
     assert page.row.version == row.version
@@ -157,11 +160,11 @@ def test_own_task_keeps_its_key_when_it_is_reworded_and_moved(web, row):
 
 
 def test_window_groups_and_dates_the_tasks(web, row):
-    page = press(select(web, row, "").follow("Add a maintenance window"), "Save window", **WINDOW)
+    page = press(select(web, row, "").follow("Set the dates"), "Save", **WINDOW).follow("Back to")
 
     assert page.texts("//h1") == ["Two Sundays, and no VM has to stop"]
     assert page.texts("//*[@class='task-period']")[2].startswith("Sunday 14 March 2027")
-    press(page.follow("Change the window"), "Remove window")
+    press(page.follow("Change the dates"), "Remove window")
     assert stored(row).work == OwnWork()
 
 

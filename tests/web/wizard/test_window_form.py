@@ -1,21 +1,24 @@
 """Entering the client's window, closed dates and holidays, and keeping a task in a window."""
 
+from urllib.parse import urlencode
+
 import pytest
 import time_machine
 from django import forms
 from django.http import QueryDict
+from django.urls import reverse
 
 import clusterwright
 from planner.change_plan import change_plan
-from planner.models import CompanyDetails
 from planner.schema import ClosedDates, OwnWork
 from planner.services.offers.options import add_option
 from planner.services.plans.today import create_project, plan_change
-from planner.web.teams.company import CompanyForm
 from planner.web.wizard.task_forms import OwnTaskForm, TaskEditForm
 from planner.web.wizard.window_form import WindowForm
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_tasks import more_memory, sound
+from tests.support.pages import form_data
+from tests.web.wizard.pages import Page
 from tests.web.wizard.test_task_editing import messages, open_form, press, stored
 
 WINDOW = {"days": "sunday", "starts": "6:00", "hours": "4", "first_day": "2027-03-01"}
@@ -27,15 +30,14 @@ def plan():
 
 
 def filled(form_class, plan, **typed):
-    data = QueryDict(mutable=True)
-    data.update(typed)
+    data = QueryDict(urlencode(typed, doseq=True))
     form = form_class(data, query=QueryDict(), plan=plan)
     form.seen_work = plan.work
     return form
 
 
 def saved(form):
-    assert form.errors == {}
+    assert form.is_valid(), form.errors
     return form.save_in(form.work)
 
 
@@ -64,11 +66,11 @@ def test_window_reads_times_and_units(plan, field, text, value):
 def test_every_duration_field_reads_the_printed_form(plan, form_class):
     expected = {"minutes": 90, "hours": 1.5}
     fields = filled(form_class, plan, key="prepare").fields.values()
-    durations = [field for field in fields if str(field.label).split()[-1] in expected]
+    durations = [field for field in fields if str(field.label).lower().split()[-1] in expected]
 
     assert durations
     for field in durations:
-        assert field.clean("1 h 30 min") == expected[field.label.split()[-1]]
+        assert field.clean("1 h 30 min") == expected[field.label.lower().split()[-1]]
         with pytest.raises(forms.ValidationError):
             field.clean("2 (days)")
 
@@ -80,15 +82,8 @@ def test_every_duration_field_reads_the_printed_form(plan, form_class):
         ("starts", "", "Enter"),
         ("hours", "long", "such as 4 "),
         ("hours", "1 h 2 h", "such as 4 "),
-        ("holidays", "Bavaria", "DE-BY"),
-        ("holidays", "DE-XX", "BW, BY"),
-        ("closed", "Audit: 2027-03-09 to 2027-03-02", "“Audit” must not be before"),
-        ("closed", "2027-01-01 to 2099-12-31", "no maintenance window"),
-        ("closed", "2027-01-01 to 9999-12-31", "years"),
-        ("closed", "24 to 31 December 2027", "line 1"),
-        ("closed", "2027-03-01\n2027-03-05 to Friday", "line 2"),
-        ("closed", "2027-03-01, 2027-03-08", "line 1"),
-        ("closed", "3/4/2027", "could mean"),
+        ("holidays", "Bavaria", "Select a country"),
+        ("holidays", "DE-XX", "Select a country"),
     ],
 )
 def test_bad_input_gets_a_message_at_its_field(plan, field, text, message):
@@ -99,10 +94,31 @@ def test_bad_input_gets_a_message_at_its_field(plan, field, text, message):
     assert form[field].value() == text
 
 
-def test_closed_dates_need_no_window_and_are_shown_as_they_can_be_read(plan):
-    text = "Audit: 1.3.2027 - 5 March 2027\n\n2028-03-01 Audit\n2027-12-24"
+@pytest.mark.parametrize(
+    ("first", "last", "field_id", "message"),
+    [
+        ("2027-01-01", "2099-12-31", "", "no maintenance window"),
+        ("2027-01-01", "9999-12-31", "id_period_1_closed_to", "Enter a year"),
+        ("", "2027-03-05", "id_period_1_closed_from", "Enter the first day"),
+        ("2027-02-30", "", "id_period_1_closed_from", "valid date"),
+    ],
+)
+def test_impossible_closed_period_is_refused(plan, first, last, field_id, message):
+    form = filled(WindowForm, plan, **WINDOW, closed_from=first, closed_to=last)
 
-    work = saved(filled(WindowForm, plan, closed=text, holidays="de-by"))
+    assert not form.is_valid()
+    assert list(dict(form.corrections)) == [field_id]
+    assert message in dict(form.corrections)[field_id]
+
+
+def test_closed_dates_need_no_window_and_are_shown_as_they_can_be_read(plan):
+    columns = {
+        "closed_from": ["2027-03-01", "", "2028-03-01", "2027-12-24"],
+        "closed_to": ["2027-03-05", "", "", ""],
+        "closed_reason": ["Audit", "", "Audit", ""],
+    }
+
+    work = saved(filled(WindowForm, plan, **columns, holidays="DE", holiday_region="DE-BY"))
 
     closed = (
         ClosedDates(name="Audit", first_day="2027-03-01", last_day="2027-03-05"),
@@ -110,8 +126,9 @@ def test_closed_dates_need_no_window_and_are_shown_as_they_can_be_read(plan):
         ClosedDates(name="Closed", first_day="2027-12-24"),
     )
     assert work == OwnWork(closed=closed, holidays="DE-BY")
-    shown = filled(WindowForm, with_work(plan, closed=closed)).initial["closed"]
-    assert saved(filled(WindowForm, plan, closed=shown)).closed == closed
+    periods = filled(WindowForm, with_work(plan, closed=closed)).periods
+    shown = {name: [period[name].value() for period in periods] for name in columns}
+    assert saved(filled(WindowForm, plan, **shown)).closed == closed
 
 
 def test_forms_keep_tasks_in_a_neighbors_window(plan):
@@ -140,8 +157,10 @@ def test_saving_says_that_the_earliest_date_is_in_the_past(web, team, alice, pla
 
 def test_team_region_reaches_new_changes_and_is_suggested_for_older_ones(web, team, alice, plan):
     older = create_project(team=team, plan=plan, by=alice)
-    assert "holidays" in CompanyForm({"holidays": "Zurich"}).errors
-    CompanyDetails.objects.create(team=team, holidays="CH-ZH")
+    url = reverse("team-company", args=[team.pk])
+    company = form_data(web.get(url))
+    assert "holidays" in Page(web, web.post(url, company | {"holidays": "Zurich"})).errors
+    web.post(url, company | {"holidays": "CH", "holiday_region": "CH-ZH"})
 
     first, second = (create_project(team=team, plan=plan.baseline, by=alice) for _ in range(2))
 
