@@ -106,3 +106,12 @@ def test_lone_option_has_no_letter(web, planned):
     for path in ("", "documents/", "documents/build-plan/", "access/", "today/", "wizard/nodes/"):
         page = visit(web, planned.get_absolute_url() + path)
         assert "option a " not in page.text.lower(), path
+
+
+def test_plan_with_a_proposal_but_no_alternative_has_no_letter(web, row):
+    web.post(f"{row.get_absolute_url()}proposal/new/")
+
+    page = visit(web, f"{row.get_absolute_url()}documents/")
+
+    assert page.row.letter == "A"
+    assert page.texts("//*[@id='build-plan-title']") == ["Build plan"]
