@@ -11,7 +11,8 @@ from django.urls import NoReverseMatch, get_resolver, resolve, reverse
 from lxml import html
 
 from planner.core.plan import Plan
-from planner.designer.planned_changes import add_node, replace_servers
+from planner.designer.answering import answers_of, change_answers
+from planner.designer.planned_changes import add_node
 from planner.models import Guest, Membership, Role
 from planner.schema import Site
 from planner.services.offers.first_offer import create_first_offer
@@ -41,6 +42,7 @@ STATES = "//*[@class='state-switch']/*"
 DECISION = "//*[@class='client-decision']"
 
 SMALL = {"vms": "4 x 2/8/100", "nodes": 2}
+INTEL_SERVER = "Intel, 2 x 16 cores, 256 GB"
 COMMON_PATHS = {
     *("", "history/", "comments/", "access/", "wizard/build-plan/"),
     *("requirements/", "requirements/engagement/", "requirements/existing/"),
@@ -75,6 +77,11 @@ SUBPAGES = {
 }
 
 
+def with_amd_servers(plan):
+    """Replace the servers with ones that need a new cluster, to which the VMs move in waves."""
+    return change_answers(plan, answers_of(plan).given(processor_vendor="amd"))
+
+
 def create_job(job, team, by):
     match job:
         case "running cluster":
@@ -82,7 +89,8 @@ def create_job(job, team, by):
         case "planned change":
             return a_running_project(team, by, add_node)[1]
         case "replacement":
-            return a_running_project(team, by, replace_servers)[1]
+            today = quick_start(SMALL | {"scenario": "existing_cluster", "server": INTEL_SERVER})
+            return a_running_project(team, by, with_amd_servers, today=today)[1]
         case "VMware migration":
             plan = quick_start(SMALL | {"scenario": "vmware_migration"})
         case "kept host":

@@ -152,7 +152,7 @@ def test_applying_fix_redirects_back_to_filtered_findings(web, row):
 
 
 def test_fix_button_on_section_page_saves_form_edits_before_opening_fix_preview(web, row):
-    address = tab_url(row.code, "platform")
+    address = tab_url(row.code, "platform/windows")
     page = web.get(address)
     assert f'name="mend" value="{POWER}"' in text(page)
     data = form_data(page) | {"host-time_zone": "UTC", "mend": POWER}

@@ -55,7 +55,7 @@ def test_dcb_priority_fields_appear_only_for_roce_or_when_set(
     plan = a_plan(a_node(nics=(a_nic(rdma=rdma),)), host=Host(smb_priority=priority))
     row = create_plan(team=team, plan=plan, by=alice)
 
-    fields = form_data(sign_in(alice).get(reverse("plan-cluster-tab", args=[row.code, "platform"])))
+    fields = form_data(sign_in(alice).get(reverse("plan-cluster-tab", args=[row.code, "windows"])))
 
     assert ("host-smb_priority" in fields) == is_asked
     assert ("host-heartbeat_priority" in fields) == (rdma == "roce_v2")

@@ -10,6 +10,7 @@ from django.utils.html import strip_tags
 from planner.schema import Site, Vm
 from planner.services.plans.saving import create_plan
 from planner.web.forms.field_groups import FieldGroup, arrange_fields
+from planner.web.navigation import DETAILS
 from planner.web.wizard.steps import BY_SLUG
 from tests.support.builders import a_node, a_plan, example
 from tests.support.pages import form_data, tab_url
@@ -43,13 +44,13 @@ def open_folds(page):
 def test_details_of_a_wizard_step_lead_back_to_it(web, store, slug):
     plan, step = reverse("plan", args=[store().code]), BY_SLUG[slug]
 
-    assert f'editor-back" href="{plan}{step.path}"' in web.get(plan + step.details[0]).text
+    assert f'back-link" href="{plan}{step.path}"' in web.get(plan + DETAILS[slug][0].path).text
 
 
 def test_requirements_lead_with_totals_and_count_vms_rather_than_rows(web, store):
     page = web.get(tab_url(store().code, "vms")).text.replace("\u202f", " ")
 
-    assert "Virtual machines <small>60</small>" in page
+    assert "<dd>60</dd>" in page
     assert page.index("<dd>320 GiB</dd>") < page.index('<table class="grid"')
 
 

@@ -72,7 +72,7 @@ def test_panel_counts_match_listed_findings_and_questions(web, stored):
 def test_panel_lists_open_questions_apart_from_findings_and_collapses_those_over_the_limit(
     web, stored
 ):
-    context = panel_of(web, stored("half-done-2019"), "platform")
+    context = panel_of(web, stored("half-done-2019"), "nodes")
 
     assert all(fold.level is not rules.Level.UNKNOWN for fold in context["folds"])
     assert len(context["questions"]) == QUESTIONS_SHOWN
@@ -138,7 +138,7 @@ def test_finding_counts_are_announced_to_screen_readers_only_in_htmx_response(we
 
     answer = web.post(url, form_data(first), headers=LIVE)
 
-    said = '<p id="findings-said" hx-swap-oob="innerHTML">Findings: 4 blockers'
+    said = '<p id="findings-said" hx-swap-oob="innerHTML">Findings: 3 blockers'
     assert said in answer.content.decode()
     assert first.content.decode().count('id="findings-said"') == 1
     assert "hx-swap-oob" not in first.content.decode()

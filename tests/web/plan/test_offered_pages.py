@@ -31,8 +31,8 @@ def test_running_cluster_has_no_build_progress_or_waves(web, team, alice, scenar
 
     page = web.get(reverse("plan-documents", args=[row.code])).text
 
-    for title in ("Build progress", "Migration waves"):
-        assert (title in page) == (scenario == "new_cluster")
+    assert ("Build progress" in page) == (scenario == "new_cluster")
+    assert reverse("plan-move", args=[row.code]) not in page
 
 
 def test_plan_list_names_the_proposal_stage_only_with_a_proposal(web, team, alice):

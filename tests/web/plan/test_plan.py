@@ -475,11 +475,15 @@ def test_frequent_tasks_are_a_few_clicks_from_the_overview(web, team, alice):
     start = reverse("plan", args=[row.code])
 
     def follow(address, text):
-        links = re.findall(rf'<a (?:[^>]* )?href="([^"]+)"[^>]*>{text}<', web.get(address).text)
+        links = re.findall(
+            rf'<a (?:[^>]* )?href="([^"]+)"[^>]*>\s*{text}\s*<', web.get(address).text
+        )
         return urljoin(address, html.unescape(links[0]))
 
-    servers, questions = follow(start, "Design"), follow(follow(start, "Build"), "Questions")
-    networks, failures = follow(servers, "Networks"), follow(start, "Simulate a failure")
+    design, failures = follow(start, "Design"), follow(start, "Simulate a failure")
+    servers = follow(follow(design, "<b>Nodes"), "Each node")
+    networks = follow(follow(design, "<b>Networking"), "Networks and VLANs")
+    questions = follow(follow(start, "Checks"), "Open questions")
     assert 'data-label="VLAN"' in web.get(networks).text
     assert 'name="networks-0-vlan"' in web.get(networks).text
     assert "Restore SW-LAN-A" in web.get(follow(failures, "<title>Fail SW-LAN-A")).text
