@@ -83,7 +83,9 @@ class Frame:
         current = ""
         if page in self.trail:
             current = "page" if page is self.page and page.path == self.path else "true"
-        comment_count = sum(self.loaded_row.open_comments.values()) if page is COMMENTS else 0
+        comment_count = 0
+        if page is COMMENTS:
+            comment_count = sum(sum(row.open_comments.values()) for row in self.rows)
         return Link(page.title, self.root + page.path, current, comment_count)
 
     def _links(self, pages: Iterable[Page]) -> list[Link]:
