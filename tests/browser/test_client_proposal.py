@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 def create_and_download(page, button):
     """Click a download button, run the worker, and return the downloaded file's content."""
     with page.expect_download(timeout=120_000) as caught:
-        page.get_by_role("button", name=button).click()
+        page.get_by_role("main").get_by_role("button", name=button).click()
         page.get_by_text("The background service is not responding.").wait_for()
         worker.run_batch()
     return io.BytesIO(caught.value.path().read_bytes())
@@ -62,13 +62,14 @@ def test_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
     page.fill("#id_name_B", "Second way")
     page.get_by_role("link", name="Schedule").click()  # another tab keeps the unsaved input
     pages.get_by_text("Second way").first.wait_for()
-    page.get_by_role("button", name="Download PDF").click()
-    page.get_by_text("Your changes have not been saved yet.").wait_for()
+    for part in (page.get_by_role("main"), page.get_by_role("banner")):
+        part.get_by_role("button", name="Download proposal").click()
+        part.get_by_text("Your changes have not been saved yet.").wait_for()
     press(page, page.get_by_role("button", name="Save", exact=True))
     assert page.url.endswith("/proposal/schedule/")
     assert violations(page) == []
 
-    pdf = pypdf.PdfReader(create_and_download(page, "Download PDF"))
+    pdf = pypdf.PdfReader(create_and_download(page, "Download proposal"))
     word = docx.Document(create_and_download(page, "Download Word file"))
     assert f"EUR {total}" in pdf.pages[0].extract_text().replace("\u00a0", " ")
     assert len(pdf.pages) == 7

@@ -334,7 +334,7 @@ def test_leaving_page_with_unsaved_changes_asks_for_confirmation(scripted, store
     page.fill("[name='nodes-0-model']", "R660")
     page.locator("[name='nodes-0-model']").press("Tab")
 
-    page.get_by_role("link", name="Wizard: Nodes").click()
+    page.get_by_role("link", name="Back to Nodes").click()
     page.wait_for_url("**/wizard/nodes/")
 
     assert asked == ["beforeunload"]

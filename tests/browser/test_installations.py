@@ -13,7 +13,7 @@ from bench.browser import START_S, set_up, wait_for, wait_until_open
 from bench.serving import command_of, find_descendants, free_port
 from planner import __version__
 from planner.paths import ROOT
-from tests.browser.walk import go_to_step
+from tests.browser.walk import download_button, go_to_step
 from tests.project.test_serve import wait_until
 
 pytestmark = pytest.mark.browser
@@ -55,7 +55,7 @@ def check_help_and_first_pdf(page):
     assert "Importing VMs" in page.request.get("/guide/").text()
     go_to_step(page, "Build plan")
     with page.expect_download() as download:
-        page.get_by_role("button", name="Download PDF").click()
+        download_button(page).click()
     assert pypdf.PdfReader(download.value.path()).metadata.producer.startswith("WeasyPrint")
 
 

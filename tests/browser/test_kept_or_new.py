@@ -44,5 +44,4 @@ def test_new_array_is_not_asked_for_its_free_space(page, alice, row):
 
     expect(free_space).to_be_hidden()
     press(page, next_button(page))
-    press(page, page.locator(".step .btn-primary"))
     assert [device.name for device in retired_devices(now(row))] == ["SAN01"]

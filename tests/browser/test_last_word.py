@@ -59,14 +59,15 @@ def add_task_window_and_step(page, sunday):
     tick(page, "No downtime")
     use(page, "button", "Save task")
 
-    use(page, "link", "Add a maintenance window")
+    use(page, "link", "Set the dates")
     tick(page, "Sunday")
-    enter(page, "Start time", "06:00")
-    enter(page, "Length", "4")
-    enter(page, "Earliest date", f"{sunday:%m%d%Y}")
-    use(page, "button", "Save window")
+    enter(page, "Starts at", "06:00")
+    enter(page, "Hours", "4")
+    enter(page, "Not before", f"{sunday:%m%d%Y}")
+    use(page, "button", "Save")
 
-    use(page, "link", "Edit the steps")
+    use(page, "link", re.compile("^Build$"))
+    use(page, "link", "Progress")
     visit = page.locator("summary", has_text="Upgrade NW-HV2")
     tab_to(page, visit)
     page.keyboard.press("Enter")
@@ -149,7 +150,7 @@ def test_edits_stay_in_place_through_design_changes_and_publishing(page, team, a
         assert_in_order(text, OPENING, window, *TASKS)
 
     documents = reverse("plan-documents", args=[row.code])
-    change_plans = [downloaded_text(page, documents, name) for name in ("PDF", "Word")]
+    change_plans = [downloaded_text(page, documents, name) for name in ("change plan", "Word")]
     page.goto(documents)
     use(page, "button", "View and print")
     for text in (*change_plans, page.locator("body").inner_text()):

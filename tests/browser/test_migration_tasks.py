@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 def test_wave_and_method_are_chosen_by_keyboard(page, request, team, alice):
     has_script = request.node.callspec.params["page"] == "script"
     row = create_plan(team=team, plan=migration(), by=alice)
-    sign_in(page, alice.email, reverse("plan-wizard-result", args=[row.code]))
+    sign_in(page, alice.email, reverse("plan-wizard", args=[row.code, "migration"]))
 
     tab_to(page, page.get_by_role("link", name="Wave 2"))
     page.keyboard.press("Enter")
@@ -28,7 +28,7 @@ def test_wave_and_method_are_chosen_by_keyboard(page, request, team, alice):
     enter(page, "Wave of Mail", "A new")
     use(page, "button", "Update the waves")
 
-    use(page, "link", "Restore from backup")
+    use(page, "link", "Method")
     tab_to(page, page.get_by_role("radio", checked=True))
     page.keyboard.press("ArrowDown")
     use(page, "button", "Save settings")

@@ -23,11 +23,11 @@ PHONE = {"width": 390, "height": 844}
 
 def navigate(page, *names):
     for name in names:
-        press(page, page.get_by_role("navigation").get_by_role("link", name=name, exact=True))
+        press(page, page.get_by_role("banner").get_by_role("link", name=name, exact=True))
 
 
 def switcher(page):
-    return page.get_by_role("navigation").get_by_role("button", name=re.compile("^Option "))
+    return page.get_by_role("banner").get_by_role("button", name=re.compile("^Option "))
 
 
 def accept_option_b(browser, address):
@@ -53,11 +53,12 @@ def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, bro
 
     navigate(page, "Plans")
     press(page, page.get_by_role("main").get_by_role("link", name="cluster for Contoso").first)
-    expect(switcher(page)).to_have_text(re.compile(r"Option B\s+Storage Spaces Direct\s+Accepted"))
+    expect(switcher(page)).to_have_text(re.compile(r"Option B\s+Accepted"))
     navigate(page, "Proposal", "Build")
     expect(switcher(page)).to_contain_text("Option B")
 
     switcher(page).click()
+    expect(page.get_by_role("link", name="Option B Accepted Storage Spaces Direct")).to_be_visible()
     press(page, page.get_by_role("link", name="Option A Not chosen"))
     expect(page.get_by_role("heading", name="Build plan for option A Not chosen")).to_be_visible()
     assert barriers(page) == {}
@@ -81,14 +82,17 @@ def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, bro
     assert "Storage Spaces Direct" in " ".join(cover.split())
 
 
-def test_plan_bar_fits_one_line_on_a_phone_and_works_by_keyboard(page, request, team, alice):
+def test_header_fits_a_phone_and_works_by_keyboard(page, request, team, alice):
     options = a_bare_project(
         team, alice, title="Hyper-V cluster for the harbor's container terminal"
     )
     page.set_viewport_size(PHONE)
     sign_in(page, alice.email, f"/plans/{options['A'].code}/requirements/")
-    bar = page.get_by_role("navigation", name="Plan", exact=True)
-    assert bar.bounding_box()["height"] < 50
+    bar = page.get_by_role("banner")
+    top_line = bar.get_by_role("link", name="Plans").bounding_box()
+    menu = bar.get_by_role("button", name="Menu").bounding_box()
+    assert menu["y"] + menu["height"] <= top_line["y"] + top_line["height"]
+    assert bar.bounding_box()["height"] < 100  # The option menu has a line of its own.
 
     switcher(page).press("Enter")
     if request.node.callspec.params["page"] == "script":
@@ -97,7 +101,7 @@ def test_plan_bar_fits_one_line_on_a_phone_and_works_by_keyboard(page, request, 
     page.keyboard.press("Tab")
     with page.expect_navigation(url=f"**/{options['B'].code}/requirements/"):
         page.keyboard.press("Enter")
-    bar.get_by_role("button", name="Requirements").press("Enter")
+    bar.get_by_role("button", name="Design").press("Enter")
     navigate(page, "Build")
 
     expect(page).to_have_url(re.compile(f"/{options['B'].code}/documents/$"))

@@ -131,7 +131,7 @@ def test_leaving_page_with_unsaved_input_shows_warning(scripted, plan):
     press(scripted, scripted.locator("button[name=stay]:not([aria-hidden])"))
     assert asked == []
     scripted.fill("[name=item-model]", "Typed again")
-    press(scripted, scripted.locator(".editor-back").first)
+    press(scripted, scripted.get_by_role("link", name="Back to Nodes"))
     assert asked == ["beforeunload"]
 
     scripted.goto(item)

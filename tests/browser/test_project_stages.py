@@ -155,8 +155,8 @@ def test_project_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     hand.press("Mark as ordered")
     delivery = "Answer the questions that were due before the order"
     expect_step(page, "Waiting on the vendor", "Ordered", delivery)
-    navigate(page, "Build")
-    navigate(page, "Questions")
+    navigate(page, "Checks")
+    navigate(page, "Open questions")
     hand.press("Send link to On site")
     hand.press("Create question link")
     phone.goto(page.get_by_role("textbox", name="Link URL").input_value())

@@ -114,7 +114,7 @@ def test_805_row_export_becomes_proposal_within_eight_clicks(scripted, alice, te
     press("link", "Proposal", "Proposal", within=page.get_by_label("Plan", exact=True))
     press("link", "Cost comparison", "Migrate or renew VMware", within=page.locator(".plan-pages"))
     press("link", "Plan migration waves", "763 VMs will be migrated in")
-    press("link", "Proposal", "Proposal")
+    press("link", "Proposal", "Proposal", within=page.get_by_label("Plan", exact=True))
     press("button", "Create proposal", "Preview")
 
     assert page.url.endswith("/proposal/")

@@ -132,12 +132,13 @@ def test_form_works_again_after_a_download(scripted, row):
 
     for _ in range(2):
         with scripted.expect_download():
-            scripted.get_by_role("button", name="Download PDF").click()
+            scripted.get_by_role("button", name="Download build plan").click()
 
 
 def test_form_works_again_after_the_user_decides_to_stay(scripted, row):
     sign_in(scripted, "alice@example.org", f"/plans/{row.code}/networks/networks/")
     scripted.fill("[name=networks-0-vlan]", "77")
+    scripted.get_by_role("button", name="Alice").click()
     sign_out = scripted.get_by_role("button", name="Sign out")
     scripted.once("dialog", lambda dialog: dialog.dismiss())
 

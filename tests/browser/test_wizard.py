@@ -12,7 +12,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.sizing import quick_start
 from planner.web.wizard.steps import LAST, STEPS, WITH_QUESTIONS
 from tests.browser.conftest import barriers, find_message, sign_in
-from tests.browser.walk import choose, go_to_step, next_button, press
+from tests.browser.walk import choose, download_button, go_to_step, next_button, press
 from tests.support.builders import example
 from tests.web.wizard.pages import step_after
 
@@ -99,7 +99,7 @@ def test_wizard_can_be_completed_by_keyboard(page, alice, team):
             page.keyboard.press("ArrowRight")
         tab_to(page, next_button(page))
         press_enter(page)
-    tab_to(page, page.get_by_role("button", name="Download PDF"))
+    tab_to(page, download_button(page))
 
     plan = snapshot(PlanRow.objects.get())
     assert (plan.client.name, plan.capacity.growth_percent_per_year) == ("Contoso", 20)
@@ -174,17 +174,6 @@ def test_back_button_after_first_step_edits_the_same_plan(page, alice, team):
 
 
 @with_script
-def test_link_in_list_of_steps_saves_changed_answers(page, row):
-    open_step(page, row, "nodes")
-    choose(page, "Number of nodes", "4")
-
-    press(page, page.get_by_role("navigation", name="Steps").get_by_text("Certification"))
-
-    expect(page.get_by_role("heading", level=1)).to_have_text("Is the hardware certified?")
-    assert len(snapshot(PlanRow.objects.get()).nodes) == 4
-
-
-@with_script
 def test_step_is_submitted_only_once(page, row):
     open_step(page, row, "workload")
     page.evaluate(
@@ -205,7 +194,7 @@ def test_step_is_submitted_only_once(page, row):
 def test_every_step_is_accessible_and_shows_its_main_button_on_a_laptop(page, alice, team):
     page.set_viewport_size({"width": 1366, "height": 768})
     sign_in(page, alice.email)
-    download = page.get_by_role("button", name="Download PDF")
+    download = download_button(page)
     found = {}
 
     for step in STEPS:

@@ -13,7 +13,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.sizing import quick_start
 from tests.browser.conftest import barriers, sign_in
-from tests.browser.walk import change_rows, choose, go_to_step, press
+from tests.browser.walk import change_rows, choose, download_button, go_to_step, press
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 MISTAKES = (
@@ -102,7 +102,7 @@ def test_each_mistake_is_corrected_on_its_own_step(page, alice, team, design, ve
 def test_fix_is_accessible_and_the_download_keeps_its_place(page, alice, team):
     row = create_plan(team=team, plan=quick_start({"switches": 1}), by=alice)
     last_step = f"{row.get_absolute_url()}wizard/build-plan/"
-    download = page.get_by_role("button", name="Download PDF")
+    download = download_button(page)
     sign_in(page, alice.email, last_step)
     place_with_advice = download.bounding_box()
 

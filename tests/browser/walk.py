@@ -84,6 +84,11 @@ def next_button(page):
     return page.get_by_role("button", name="Next: ")
 
 
+def download_button(page):
+    """Return the last step's own button for the build plan, which the header repeats."""
+    return page.get_by_role("main").get_by_role("button", name="Download build plan")
+
+
 def go_to_step(page, title):
     """Select Next in the wizard until the step with this title is shown."""
     current = page.locator(".steps [aria-current=step] b")
