@@ -85,7 +85,7 @@ def test_another_version_reopens_the_question_until_it_is_looked_up(web, certifi
 
     page = open_step(web, row, "certification")
     assert set(statuses(page).values()) == {"unknown"}
-    assert [level for level, _ in page.checks] == ["Open question"]
+    assert [level for level, _ in page.checks] == ["Not checked"]
     assert check(now(row), stage="order").verdict == "incomplete"
     assert check(now(row)).is_certification_open
     certify_all(page)

@@ -52,9 +52,9 @@ def test_questions_are_asked_only_where_they_apply(answers, names):
     assert asked(quick_start(answers)) == names
 
 
-def test_change_asks_only_about_what_it_keeps():
+def test_change_asks_only_about_what_it_keeps_and_its_planned_volumes():
     assert asked(start_change(running_cluster())) == ["array_free", "switch_speed"]
-    assert asked(replace_array(running_cluster())) == ["switch_speed"]
+    assert asked(replace_array(running_cluster())) == ["volume_1_size", "switch_speed"]
 
 
 def test_wizard_gives_the_same_storage_as_an_answer_file(web, store):
@@ -124,7 +124,7 @@ def test_long_list_of_volumes_is_summarized(web, store):
 
     assert "volume_1_size" not in page.values
     assert "10 volumes for VMs with a total of 10 TiB, of which 5 TiB is free" in page.text
-    assert page.follow("Edit the volumes").path.endswith("/storage/")
+    assert page.follow("Edit the volumes").path.endswith("/storage/volumes/")
 
 
 @pytest.mark.parametrize(

@@ -74,7 +74,7 @@ def test_longer_window_regroups_only_the_open_waves(web, row):
     before = waves_of(stored(row))
     tick(row)
 
-    page = press(open_form(web, row, "window"), "Save window", hours="12")
+    page = press(open_form(web, row, "window"), "Save", hours="12")
 
     after = waves_of(stored(row))
     assert after[WAVE] == before[WAVE]

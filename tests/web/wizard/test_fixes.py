@@ -60,6 +60,7 @@ def test_fix_includes_another_problem_that_stands_in_its_way(web, store):
     assert page.checks[0] not in fixed.checks
 
 
+@pytest.mark.django_db
 @pytest.mark.parametrize(("start", "step"), [("first_step", "project"), ("one_page", "wizard")])
 def test_fix_creates_a_new_plan_only_when_it_is_applied(request, start, step):
     page = request.getfixturevalue(start)

@@ -14,6 +14,7 @@ from planner import plan_json
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.core.assumptions import confirm
 from planner.designer.answering import answers_of, change_answers
+from planner.services.offers.first_offer import create_first_offer
 from tests.sizing.answer_sets import DATA
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step
@@ -86,8 +87,9 @@ def test_unchanged_steps_save_nothing(web, store, name):
     assert now(row) == stored(name)
 
 
-def test_review_names_resized_volumes_and_another_resiliency(web, store):
+def test_review_names_resized_volumes_and_another_resiliency(web, store, alice):
     row = store(confirm(stored("pool"), {"capacity/growth_percent_per_year"}))
+    create_first_offer(row=row, by=alice)
 
     def said(step, **typed):
         return open_step(web, row, step).submit(**typed).texts("//h2[.='Design']/../p")
@@ -101,8 +103,8 @@ def test_review_names_resized_volumes_and_another_resiliency(web, store):
     ]
 
 
-def test_review_names_renumbered_networks(web, store):
-    page = open_step(web, store(stored("pool")), "addresses").submit(vlan="10")
+def test_review_names_renumbered_networks(web, publish):
+    page = open_step(web, publish(stored("pool")), "addresses").submit(vlan="10")
 
     assert page.texts("//h2[.='Design']/../p")[0] == (
         "Renumber Storage-1 from VLAN 10 (172.16.10.0/24) to VLAN 11 (172.16.11.0/24)."
