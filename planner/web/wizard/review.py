@@ -9,7 +9,9 @@ from functools import cached_property
 from typing import Any
 
 from planner.comparison.changed_values import changed_values
+from planner.core.assumptions import is_assumed
 from planner.core.plan import Plan
+from planner.core.value_changes import changes
 from planner.designer.answering import replaces_entered_values
 from planner.designer.questions.answers import Answers
 from planner.designer.running_cluster import is_description
@@ -72,6 +74,8 @@ class Review:
             return True
         if self.has_nothing_to_lose:
             return False
+        if _moves_entered_addresses(self.opened.plan, self.plan):
+            return True
         restored = self.draft.retyped(self.plan)
         return restored is None or replaces_entered_values(self.opened.plan, restored)
 
@@ -116,13 +120,13 @@ class Review:
         rows = [row for row in open_options(opened.row, self.request.user) if row != opened.row]
         if self.is_for_option:  # The opened plan then follows the new option, like the others.
             rows.insert(0, opened.row)
-        changes = []
+        followers = []
         for row in rows:
             old = row.document
             new = follow_workload(old, opened.plan, self.plan, resize=not is_committed(row))
             if new != old:
-                changes.append(PlanChange(row, old, new))
-        return changes
+                followers.append(PlanChange(row, old, new))
+        return followers
 
     def _effect_on(self, option: PlanChange) -> str:
         row = option.row
@@ -166,3 +170,11 @@ class Review:
             "is_for_option": self.is_for_option,
             "letter": letter_to_add(opened.row) if may_add else "",
         }
+
+
+def _moves_entered_addresses(before: Plan, after: Plan) -> bool:
+    """Return whether a new subnet takes entered addresses along, which the step does not list."""
+    replaced = [change.names for change in changes(before, after) if change.old is not None]
+    if not any(names[-1] == "subnet" for names in replaced):
+        return False
+    return any(names[-1] == "address" and not is_assumed(before, *names) for names in replaced)

@@ -28,8 +28,8 @@ def test_number_of_controllers_stays_entered_when_direct_cables_add_ports(web, s
     assert answers_of(plan).controllers == 2
 
 
-def test_subnet_moves_published_addresses_only_after_a_review(web, publish):
-    row = publish(example("iscsi-2node-2025"))
+def test_subnet_moves_entered_addresses_only_after_a_review(web, store):
+    row = store(example("iscsi-2node-2025"))
 
     page = open_step(web, row, "addresses").submit(subnet="172.16.41.0/24")
 
