@@ -86,8 +86,9 @@ class Reader(Hand):
             self.press(label)
 
     def download(self, button: str) -> bytes:
+        self.find_in_tutorial(f"**{button}**")
         with self.page.expect_download() as download:
-            self.page.get_by_role("button", name=button).click()
+            self.page.get_by_role("main").get_by_role("button", name=button).click()
         return download.value.path().read_bytes()
 
     def take_picture(self, name: str, down_to: str = ".step") -> None:
@@ -138,7 +139,7 @@ def design_cluster(reader: Reader) -> None:
     reader.continue_to("Networking")
 
     reader.enter({"Switches": "One"})
-    reader.see("If LAN-A fails, the cluster stops")
+    reader.see("If LAN-A fails, the cluster stops", "Find a fix")
     reader.take_picture("finding")
     reader.page.get_by_role("radio", name="Two", exact=True).check()
     reader.wait_for_update()
@@ -161,7 +162,7 @@ def design_cluster(reader: Reader) -> None:
 
 def download_build_plan(reader: Reader) -> None:
     """Keep the PDF as the sample build plan, and take pictures of some of its pages."""
-    pdf = reader.download("Download PDF")
+    pdf = reader.download("Download build plan")
     reader.files["sample-build-plan.pdf"] = pdf
     reader.keep_picture("build-plan-pages", render_pages(pdf))
     with pypdfium2.PdfDocument(pdf) as document:
@@ -228,7 +229,7 @@ def improve_running_cluster(reader: Reader) -> None:
     reader.press("Plan these changes")
     reader.see("Six tasks, and no VM has to stop")
     reader.take_picture("change-plan")
-    reader.files["sample-change-plan.pdf"] = reader.download("Download the change plan")
+    reader.files["sample-change-plan.pdf"] = reader.download("Download change plan")
 
 
 def main() -> None:
