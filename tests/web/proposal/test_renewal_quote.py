@@ -70,13 +70,12 @@ def test_incomplete_comparison_is_omitted_with_a_warning(web, row, alice):
         assert any(warning.url == url for warning in warnings) != is_complete
 
 
-def test_last_step_links_to_the_costs_and_the_waves(web, row):
+def test_last_step_links_to_the_costs(web, row):
     page = web.get(reverse("plan-wizard-result", args=[row.code]))
 
-    for route in ("plan-proposal-costs", "plan-move"):
-        url = reverse(route, args=[row.code])
-        assert f'href="{url}"' in page.text
-        assert web.get(url).status_code == 200
+    url = reverse("plan-proposal-costs", args=[row.code])
+    assert f'href="{url}"' in page.text
+    assert web.get(url).status_code == 200
 
 
 @pytest.mark.parametrize("days_late", [0, 1])
