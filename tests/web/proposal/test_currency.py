@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.services.offer_defaults import is_unnamed_device
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.plans.saving import create_plan
@@ -38,13 +39,15 @@ def amounts(row):
 
 
 @pytest.mark.parametrize(
-    ("currency", "expected"),
-    [("EUR", ({None}, None)), ("CHF", ({610_000}, 61_000)), ("GBP", ({520_000}, 52_000))],
+    ("currency", "price", "day_rate"),
+    [("EUR", None, None), ("CHF", 610_000, 61_000), ("GBP", 520_000, 52_000)],
 )
-def test_remembered_prices_follow_the_currency(web, row, proposal_url, currency, expected):
+def test_remembered_prices_follow_the_currency(web, row, proposal_url, currency, price, day_rate):
     page = save(web, proposal_url, currency=currency)
 
-    assert amounts(row) == expected
+    assert amounts(row) == ({price, None}, day_rate)
+    for line in read_offer(current_offer(row)).prices:
+        assert line.unit_price_cents == (None if is_unnamed_device(line.piece) else price)
     assert ("were cleared" in page.text) == (currency != "GBP")
     assert "not converted" not in page.text
 
