@@ -23,11 +23,12 @@ def test_download_button_shows_progress_and_saves_pdf(page, request, team, alice
     is_scripted = request.node.callspec.params["page"] == "script"
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
+    status = page.get_by_role("banner" if is_scripted else "main").locator(".download-status")
     downloads, found = [], {}
     page.on("download", lambda download: downloads.append(download))
 
     def see(text):
-        expect(page.locator(".download-status").first).to_contain_text(text, timeout=WAIT_MS)
+        expect(status).to_contain_text(text, timeout=WAIT_MS)
         if is_scripted:
             found[text] = violations(page)
 

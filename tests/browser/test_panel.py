@@ -57,7 +57,8 @@ def test_accepting_finding_keeps_and_rechecks_unsaved_input(scripted, plan):
 def test_half_typed_reason_for_accepting_finding_is_kept_when_findings_refresh(scripted, plan):
     sign_in(scripted, "alice@example.org")
     scripted.goto(f"/plans/{plan.code}/cluster/platform/")
-    finding = scripted.locator("#findings .finding", has=scripted.locator(".accept")).first
+    findings = scripted.locator("#findings .finding", has=scripted.locator(".accept"))
+    finding = findings.filter(has_not_text="CLUSTER_PRODUCTION_1").first  # It outlasts the rename.
     finding.get_by_text("Reason and source").click()
     finding.locator(".accept > summary").click()
     finding.locator("[name=reason]").fill("Agreed with")
