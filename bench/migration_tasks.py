@@ -1,8 +1,8 @@
 """Benchmark of a migration's tasks: ``.venv/bin/python -m bench.migration_tasks``.
 
 Calculates and dates the tasks for 16 kept hosts with 1,000 VMs, and for 10,000 imported VMs. Then
-starts the service as ``bin/serve`` does, and compares the wizard's last step for a migration of 200
-VMs with that for a new cluster.
+starts the service as ``bin/serve`` does, and compares the Migration step and the last step for a
+migration of 200 VMs with the last step for a new cluster.
 No plan is opened twice, so none comes from a cache. The exit code is 1 if a goal is missed.
 """
 
@@ -129,17 +129,17 @@ def meets_goals(seconds: list[float], max_seconds: int, max_mib: int) -> bool:
     return max(seconds) <= max_seconds and peak_mib <= max_mib
 
 
-def last_step_ms(browser: Browser, plan_url: str) -> float:
+def step_ms(browser: Browser, plan_url: str, slug: str) -> float:
     start = time.perf_counter()
-    browser.page(f"{plan_url}wizard/build-plan/")
+    browser.page(f"{plan_url}wizard/{slug}/")
     return 1000 * (time.perf_counter() - start)
 
 
-def last_step_meets_goal() -> bool:
+def steps_meet_goal() -> bool:
     load = os.getloadavg()[0]
     workloads = [
         kind("Plan", partial(different_vms, PAGE_VMS, variant), 4, 0)
-        for variant, kind in enumerate([Workload, Migration] * PAGES)
+        for variant, kind in enumerate([Workload, Migration, Migration] * PAGES)
     ]
     with installation():
         cookies, urls = create_plans(workloads)
@@ -148,17 +148,19 @@ def last_step_meets_goal() -> bool:
         service.start()
         try:
             service.wait(browser, urls[0])
-            took_ms = [last_step_ms(browser, url) for url in urls]
+            slugs = ["build-plan", "migration", "build-plan"] * PAGES
+            took_ms = [step_ms(browser, url, slug) for url, slug in zip(urls, slugs, strict=True)]
         finally:
             browser.close()
             service.end()
-    without_tasks, with_tasks = median(took_ms[::2]), median(took_ms[1::2])
+    new_cluster, tasks, last_step = (median(took_ms[index::3]) for index in range(3))
     print(
-        f"Last step for {PAGE_VMS} VMs: {without_tasks:.0f} ms without tasks, {with_tasks:.0f} ms "
-        f"with them (goal: {MAX_ADDED_MS} ms more, load at the start: {load:.1f})"
+        f"{PAGE_VMS} VMs: {new_cluster:.0f} ms for a new cluster's last step, {tasks:.0f} ms for "
+        f"the Migration step and {last_step:.0f} ms for a migration's last step "
+        f"(goal: {MAX_ADDED_MS} ms more, load at the start: {load:.1f})"
     )
-    return with_tasks - without_tasks <= MAX_ADDED_MS
+    return max(tasks, last_step) - new_cluster <= MAX_ADDED_MS
 
 
 if __name__ == "__main__":
-    sys.exit(not all([kept_hosts_meet_goals(), many_vms_meet_goals(), last_step_meets_goal()]))
+    sys.exit(not all([kept_hosts_meet_goals(), many_vms_meet_goals(), steps_meet_goal()]))

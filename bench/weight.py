@@ -175,7 +175,7 @@ def main() -> None:
 
 
 def visit(browser: Browser, base: str, state: str, plan: str, *, parts: bool) -> None:
-    """Print the transferred size of the sign-in page and then of a plan's Requirements page.
+    """Print the transferred size of the sign-in page and then of a plan's table of VMs.
 
     The browser starts with an empty cache. ``plan`` is the plan's URL path, and ``state`` holds the
     cookies of a signed-in user. With ``parts``, the size of each file is printed too.
