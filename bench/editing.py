@@ -21,6 +21,7 @@ from uuid import UUID
 
 from bench.plans import plan_of
 from bench.serving import PATIENCE_S, Browser, NoAnswerError
+from tests.support.pages import form_data
 
 NODES, VMS = 2, 4
 CONFLICT = b'id="conflict"'
@@ -101,8 +102,6 @@ class Editor:
 
     def edit(self) -> None:
         """Change a random field of a random plan, retrying as often as needed."""
-        from tests.support.pages import form_data
-
         target = None if self.chance.random() < SHARE_OF_VMS else self.chance.choice(EDITED_FIELDS)
         edit = Edit(f"{self.name}-{len(self.edits) + 1}", self.chance.choice(self.plans), target)
         self.edits.append(edit)
@@ -118,8 +117,6 @@ class Editor:
 
         The outcome is recorded in ``edit.saved``.
         """
-        from tests.support.pages import form_data
-
         unsure = False
         edit.saved = True
         until = time.monotonic() + PATIENCE_S

@@ -17,6 +17,7 @@ from lxml import html
 
 from bench.serving import Browser, Service, installation
 from bench.wizard import WORKLOADS, Fields, create_plans
+from tests.support.pages import form_data
 
 LIMIT_MS = 500
 REQUESTS = 10
@@ -53,8 +54,6 @@ MISTAKES = (
 
 def measure(browser: Browser, plan_url: str, mistake: Mistake) -> Iterator[list[float]]:
     """Yield the milliseconds that the requests for each of a mistake's fixes take."""
-    from tests.support.pages import form_data
-
     path = f"{plan_url}wizard/{mistake.step}/"
     answers = form_data(browser.page(path)) | mistake.answers
     checked = html.fromstring(browser.ask(path, answers | {"check": ""}).content)

@@ -34,6 +34,7 @@ from uuid import UUID
 import django
 
 from bench.plans import plan_of
+from tests.support.pages import form_data
 
 SIZES = ((2, 12), (16, 200), (64, 8000))
 PAIRS = 60
@@ -93,8 +94,6 @@ class NetworksStep:
     """The Networks form of one plan, which the benchmark saves with a new VLAN each time."""
 
     def __init__(self, browser: Browser, code: UUID) -> None:
-        from tests.support.pages import form_data
-
         self.browser = browser
         self.address = f"/plans/{code}/networks/networks/"
         browser.ask("GET", self.address, None, 200)
@@ -123,8 +122,6 @@ class NetworksStep:
 
     def check(self) -> None:
         """Exit unless the page shows the last saved VLAN and version."""
-        from tests.support.pages import form_data
-
         self.load_page()
         shown = form_data(self.browser)
         for key in (CHANGED, "version"):

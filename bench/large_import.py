@@ -27,6 +27,7 @@ from bench.editing import Editor, editors
 from bench.serving import Answer, Browser, NoAnswerError, Service, installation
 from bench.vm_import import build_rvtools_workbook
 from planner.core.limits import MAX_VMS
+from tests.support.pages import form_data
 
 BOUNDARY = "bench-large-import"
 PLANS = 4  # the last one gets the VMs, the others are edited
@@ -97,8 +98,6 @@ def run(people: list[Editor], importer: Browser, plan: str, data: bytes) -> Phas
     ``plan`` is the URL path of the plan to import into, and ``people`` are the users who keep
     saving.
     """
-    from tests.support.pages import form_data
-
     path = f"{plan}requirements/import-vms/"
     phases = Phases(people)
     with phases.phase("alone"):

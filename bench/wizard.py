@@ -31,6 +31,7 @@ from planner.designer.stages.vms import vm_row
 from planner.importers.vms.files import read_inventory
 from planner.schema import Vm
 from planner.sizing.vms import imported_plan
+from tests.support.pages import form_data
 
 REQUESTS = 40
 MIN_REQUESTS = 20
@@ -158,8 +159,6 @@ def measure(
     browser: Browser, path: str, answer: Callable[[Fields, int], Fields], count: int
 ) -> Iterator[float]:
     """Yield the milliseconds that each of ``count`` updates of the step at ``path`` takes."""
-    from tests.support.pages import form_data
-
     shown = form_data(browser.page(path))  # The connection may have idled out during the last step.
     htmx = Browser(browser.port, browser.cookies, HTMX)
     for number in range(1, WARM_UP + count + 1):

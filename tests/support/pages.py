@@ -3,7 +3,6 @@
 from html.parser import HTMLParser
 
 from planner.web.grid.sections import BY_SLUG
-from planner.web.navigation import areas_of
 
 
 class _Form(HTMLParser):
@@ -128,10 +127,3 @@ def tab_url(code, place):
         return section.url(code, tab)
     spec = next(each for each in section.grids if each.name == name.replace("-", "_"))
     return f"{section.list_url(code, spec)}?list={spec.name}"
-
-
-def page_urls(row):
-    """Return the URL of each page in a plan's second rows, and of each step's first detail."""
-    pages = [page for area in areas_of(row.document) for page in area.pages or [area]]
-    pages += [page.pages[0] for page in pages if page.pages]
-    return [row.get_absolute_url() + page.path for page in pages if page.when(row.document)]

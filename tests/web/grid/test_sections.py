@@ -14,14 +14,22 @@ from planner.schema import AcceptedFinding, ClusterAddress, Network
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import plan_of, snapshot
 from planner.web.grid.sections import PLAN_SECTIONS
+from planner.web.navigation import areas_of
 from tests.conftest import PASSWORD
 from tests.support.builders import EXAMPLES, a_plan, example
 from tests.support.generated import EXHAUSTIVE
-from tests.support.pages import form_data, page_urls, tab_url
+from tests.support.pages import form_data, tab_url
 from tests.support.stored import now
 
 NAMES = sorted(file.stem for file in EXAMPLES.glob("*.json"))
 pytestmark = pytest.mark.django_db
+
+
+def page_urls(row):
+    """Return the URL of each page in a plan's second rows, and of each step's first detail."""
+    pages = [page for area in areas_of(row.document) for page in area.pages or [area]]
+    pages += [page.pages[0] for page in pages if page.pages]
+    return [row.get_absolute_url() + page.path for page in pages if page.when(row.document)]
 
 
 @pytest.fixture
