@@ -25,7 +25,7 @@ def row(team, alice):
         earlier = create_plan(team=team, plan=plan, by=alice)
         create_offer(row=earlier, offer=replace(offer, prices=lines), by=alice)
     row = create_plan(team=team, plan=plan, by=alice)
-    create_first_offer(row=row, by=alice)
+    create_first_offer(row=row, by=alice, for_editor=True)
     return row
 
 
