@@ -9,7 +9,7 @@ ROUTES = {
     "plan-networks-tab": plan(READ, EDIT),
     "plan-storage": plan(READ, EDIT),
     "plan-storage-tab": plan(READ, EDIT),
-    "plan-cluster": plan(READ, EDIT, posted=200),
+    "plan-cluster": plan(READ, EDIT),
     "plan-cluster-tab": plan(READ, EDIT),
     "plan-servers-library": plan(EDIT, EDIT, guests=False),
     "plan-servers-library-save": plan(None, EDIT, posted=200, guests=False),

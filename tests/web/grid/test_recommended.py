@@ -20,7 +20,7 @@ def row(team, alice):
 
 
 def test_recommended_values_button_fills_empty_fields_and_keeps_typed_values(web, row):
-    url = tab_url(row.code, "platform")
+    url = f"{row.get_absolute_url()}cluster/windows/"
     page = web.get(url)
     offered = re.search(
         r"<span title=\"[^\"]*\">[0-9]+ open questions have a recommended value",
