@@ -40,7 +40,9 @@ class WorkCalendar:
 
     def add_work(self, first: date, last: date) -> None:
         days = (first + offset * DAY for offset in range((last - first).days + 1))
-        self.workdays.update({first, last}, filter(self.open_days.is_working_day, days))
+        self.workdays.update(filter(self.open_days.is_working_day, days))
+        # A task that is done may have been recorded on a weekend.
+        self.workdays.update(day for day in (first, last) if not self.open_days.is_closed(day))
 
     @property
     def busy_days(self) -> set[date]:

@@ -155,3 +155,12 @@ def test_period_that_delays_the_start_counts_as_skipped():
     calendar.add_work(date(2033, 4, 25), date(2033, 4, 29))
 
     assert (len(calendar.skipped), calendar.other_periods) == (1, [])
+
+
+def test_closed_day_at_the_end_of_a_published_phase_has_no_work():
+    audit = ClosedDates(name="Audit", first_day="2033-04-29")
+    calendar = WorkCalendar(OwnWork(closed=(audit,)), today=date(2033, 3, 1))
+
+    calendar.add_work(date(2033, 4, 28), date(2033, 4, 29))
+
+    assert calendar.workdays == {date(2033, 4, 28)}
