@@ -19,7 +19,6 @@ from planner.designer.questions.addresses import (
 from planner.designer.questions.answers import QUESTIONS, Answers
 from planner.designer.questions.identity import domain_controllers
 from planner.designer.questions.name_texts import complete_names, distinguished_name, split_names
-from planner.designer.running_cluster import is_description
 from planner.designer.stages.networks import lan_of
 from planner.schema import Network
 from planner.web.wizard.address_table import address_table
@@ -82,9 +81,8 @@ class AddressesForm(StepForm):
         dns = TextField("DNS servers", "Separate the addresses with commas.", read=read_dns_servers)
         self.ask("dns_servers", dns, ", ".join(answers.dns_servers))
         controllers = Choice("Domain controllers", CONTROLLERS)
-        is_guess = is_description(self.plan) and "domain_controllers" in answers.defaults
-        location = None if is_guess else domain_controllers(self.plan)
-        self.ask("domain_controllers", controllers, location)
+        location = domain_controllers(self.plan)
+        self.ask_to_choose("domain_controllers", controllers, location, "domain_controllers")
         vlans = TextField(
             "VLAN for VMs", "If you list several, the first is the default.", read=read_vlans
         )

@@ -10,6 +10,7 @@ from django import forms
 
 from planner.core.baseline import Device
 from planner.core.formatting import plain_text
+from planner.core.labels import lower_first
 from planner.core.plan import VERSIONS, Plan
 from planner.designer.answering import answers_of
 from planner.designer.questions.answers import Answers
@@ -102,6 +103,16 @@ class StepForm(forms.Form):
         if isinstance(value, bool):
             value = "on" if value else ""
         self.initial_texts[name] = plain_text(value)
+
+    def ask_to_choose(
+        self, name: str, field: forms.ChoiceField, value: str | float | None, answer: str
+    ) -> None:
+        """Add a choice without preselecting our guess, so that choosing it counts as an answer."""
+        is_guess = answer in self.answers.defaults and not self.plan.is_change
+        self.ask(name, field, None if is_guess else value)
+        if is_guess and value:
+            guess = lower_first(self.describe(name, plain_text(value)))
+            field.help_text = f"Until you choose, we assume {guess}."
 
     def ask_if_owned(
         self, name: str, label: str, devices: Sequence[Device], is_owned: bool | None
