@@ -174,7 +174,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         "--stage",
         choices=STAGES,
         help=(
-            "current project stage; open questions that can wait until a later stage are not "
+            "current project stage; missing values that can wait until a later stage are not "
             "reported"
         ),
     )
@@ -244,13 +244,13 @@ def _headlines(file: str, plan: Plan, report_json: dict[str, Any], verdict: str)
     counts = _counts(plan, report_json)
     lines = [f"{file}: {verdict.lower()}, {acceptability} for {plan.environment} ({counts})"]
     if report_json.get("later"):
-        questions = pluralize(report_json["later"], "question")
-        lines.append(f"  {questions} can wait until after the {report_json['stage']} stage.")
+        values = pluralize(report_json["later"], "missing value")
+        lines.append(f"  {values} can wait until after the {report_json['stage']} stage.")
     return lines
 
 
 def _counts(plan: Plan, report_json: dict[str, Any]) -> str:
-    """Count as the pages do: once for each problem, and once for each open question."""
+    """Count each problem once, as the pages do, and each missing field once."""
     groups = group_by_cause(plan, map(read_finding, report_json["findings"])).values()
     counts = Counter(group[0].level for group in groups)
     counts[Level.UNKNOWN] = report_json["questions"]

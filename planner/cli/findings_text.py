@@ -22,7 +22,7 @@ NOUNS = {
     Level.UNSUPPORTED: ("unsupported", "unsupported"),
     Level.RISK: ("risk", "risks"),
     Level.ADVICE: ("recommendation", "recommendations"),
-    Level.UNKNOWN: ("open question", "open questions"),
+    Level.UNKNOWN: ("missing value", "missing values"),
 }
 POLICY = {"refused": " (team policy: must be fixed)", "raised": " (raised by team policy)"}
 
