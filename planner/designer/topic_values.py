@@ -98,13 +98,13 @@ def switches(plan: Plan) -> str:
 def vlans_and_subnets(plan: Plan) -> str:
     """Summarize the VLANs and subnets, showing consecutive ones as ranges."""
     vlans = [str(network.vlan) for network in plan.networks if network.vlan]
-    subnets = _subnet_ranges(network.subnet for network in plan.networks if network.subnet)
+    subnets = subnet_ranges(network.subnet for network in plan.networks if network.subnet)
     return _join_values(
         f"VLAN {join_names(name_ranges(vlans))}" if vlans else "", join_names(subnets)
     )
 
 
-def _subnet_ranges(subnets: Iterable[str]) -> list[str]:
+def subnet_ranges(subnets: Iterable[str]) -> list[str]:
     """Collapse consecutive subnets of equal size into ranges: ``10.0.1.0/24 to 10.0.4.0/24``."""
     runs: list[list[str]] = []
     next_in_run = None
@@ -344,6 +344,11 @@ def growth(plan: Plan) -> str:
         f"{growth_text(policy.growth)} growth over current requirements",
         f"{percent(policy.volume_free_percent)} free space on each volume",
     )
+
+
+def vcpu_ratio(plan: Plan) -> str:
+    ratio = plan.capacity.vcpus_per_core_limit
+    return f"Up to {ratio:g} per physical core" if ratio else NOT_SET
 
 
 def _join_values(*texts: str | float | None) -> str:

@@ -12,7 +12,6 @@ from planner.designer import topic_values as values
 from planner.designer.current_reasons import current_reason
 from planner.designer.reasons import Sort
 from planner.designer.running_cluster import OWNED_FIELDS
-from planner.rules.stages import Stage
 from planner.schema import Assumption
 
 
@@ -20,14 +19,12 @@ from planner.schema import Assumption
 class Topic:
     """A group of related assumed values that the user reviews together.
 
-    ``sort`` says who can confirm them: the "client", whoever places the "order", or nobody for a
-    "design" choice. ``needed_for`` is the project stage by which they must be confirmed. ``fields``
-    holds their path prefixes, most relevant first, and the prefix "" takes all that remain.
+    ``sort`` is a key of ``SORT_TITLES``. ``fields`` holds the values' path prefixes, most relevant
+    first, and the prefix "" takes all that remain.
     """
 
     title: str
     sort: Sort
-    needed_for: Stage
     fields: tuple[str, ...]
     value: Callable[[Plan], str] | None = None
 
@@ -36,83 +33,79 @@ class Topic:
         return f"{self.sort}-{self.title.lower().replace(' ', '-')}"
 
 
+SORT_TITLES: dict[Sort, str] = {
+    "client": "The client's environment",
+    "order": "Hardware and licenses",
+    "design": "Design",
+}
 TOPICS = (
     Topic(
         "Workload",
         "client",
-        "proposal",
         ("vms/*/memory_gib", "vms/*/vcpus", "vms/*/count", "vms/*/disks/*/size_gib"),
         values.workload,
     ),
-    Topic("Storage type", "client", "proposal", ("storage/type",), values.storage_type),
+    Topic("Storage type", "client", ("storage/type",), values.storage_type),
     Topic(
         "Server rooms",
         "client",
-        "build",
         ("nodes/*/site", "switches/*/site", "storage/arrays/*/site", "sites"),
         values.rooms,
     ),
-    Topic("Routes between the rooms", "client", "proposal", ("site_links",), values.routes),
-    Topic("Domain", "client", "build", ("directory/domain",), values.domain),
-    Topic("Domain controllers", "client", "proposal", ("directory",), values.domain_controllers),
-    Topic("Switches", "client", "proposal", ("switches",), values.switches),
+    Topic("Routes between the rooms", "client", ("site_links",), values.routes),
+    Topic("Domain", "client", ("directory/domain",), values.domain),
+    Topic("Domain controllers", "client", ("directory",), values.domain_controllers),
+    Topic("Switches", "client", ("switches",), values.switches),
     Topic(
         "VLANs and subnets",
         "client",
-        "build",
         ("networks/*/subnet", "networks"),
         values.vlans_and_subnets,
     ),
     Topic(
         "Names and addresses",
         "client",
-        "build",
         ("nodes", "cluster", "storage/arrays"),
         values.names_and_addresses,
     ),
-    Topic("Quorum witness", "client", "build", ("quorum",), values.witness),
+    Topic("Quorum witness", "client", ("quorum",), values.witness),
     Topic(
         "Storage access",
         "client",
-        "build",
         ("storage/mpio", "storage/arrays/*/chap"),
         values.storage_access,
     ),
-    Topic("File shares", "client", "build", ("storage",), values.file_shares),
-    Topic("Host security", "client", "build", ("host/antivirus", "host"), values.host_security),
-    Topic("Virtual machines", "client", "build", ("vms/*/guest_os", "vms"), values.guests),
-    Topic("Updates and backup", "client", "handover", ("operations",), values.operations),
-    Topic("Other details", "client", "build", ("",)),
-    Topic("Windows Server version", "order", "proposal", ("windows_server",), values.version),
-    Topic("Windows Server edition", "order", "proposal", ("edition",), values.edition),
+    Topic("File shares", "client", ("storage",), values.file_shares),
+    Topic("Host security", "client", ("host/antivirus", "host"), values.host_security),
+    Topic("Virtual machines", "client", ("vms/*/guest_os", "vms"), values.guests),
+    Topic("Updates and backup", "client", ("operations",), values.operations),
+    Topic("Other details", "client", ("",)),
+    Topic("Windows Server version", "order", ("windows_server",), values.version),
+    Topic("Windows Server edition", "order", ("edition",), values.edition),
     Topic(
         "Processors",
         "order",
-        "proposal",
         ("nodes/*/processor/sockets", "nodes/*/processor/cores_per_socket"),
         values.processors,
     ),
-    Topic("Memory", "order", "proposal", ("nodes/*/memory_gib",), values.memory),
-    Topic("NICs", "order", "proposal", ("nodes/*/nics/*/speed_gbps", "nodes/*/nics"), values.nics),
-    Topic("HBAs", "order", "proposal", ("nodes/*/hbas",), values.hbas),
+    Topic("Memory", "order", ("nodes/*/memory_gib",), values.memory),
+    Topic("NICs", "order", ("nodes/*/nics/*/speed_gbps", "nodes/*/nics"), values.nics),
+    Topic("HBAs", "order", ("nodes/*/hbas",), values.hbas),
     Topic(
         "Drives",
         "order",
-        "proposal",
         ("nodes/*/drives", "nodes/*/controller_mode"),
         values.drives,
     ),
     Topic(
         "Shared storage",
         "order",
-        "proposal",
         ("storage/arrays/*/persistent_reservations", "storage"),
         values.arrays,
     ),
     Topic(
         "Array replication",
         "order",
-        "proposal",
         (
             "storage/arrays/*/automatic_failover",
             "storage/arrays/*/replicates_to",
@@ -123,7 +116,6 @@ TOPICS = (
     Topic(
         "Server features",
         "order",
-        "build",
         (
             "nodes/*/tpm",
             "nodes/*/ecc_memory",
@@ -131,39 +123,35 @@ TOPICS = (
         ),
         values.server_features,
     ),
-    Topic("Other requirements", "order", "order", ("",)),
-    Topic("Installation", "design", "build", ("installation", "host"), values.installation),
-    Topic("Networks", "design", "proposal", ("networks",), values.networks),
+    Topic("Other requirements", "order", ("",)),
+    Topic("Installation", "design", ("installation", "host"), values.installation),
+    Topic("Networks", "design", ("networks",), values.networks),
     Topic(
         "Virtual switch",
         "design",
-        "build",
         ("virtual_switches", "teams", "nodes/*/nics"),
         values.virtual_switches,
     ),
-    Topic("MPIO", "design", "build", ("storage/mpio",), values.mpio),
-    Topic("Volumes", "design", "build", ("storage/volumes", "storage"), values.volumes),
-    Topic(
-        "Virtual disks", "design", "build", ("vms/*/disks/*/format", "vms"), values.virtual_disks
-    ),
-    Topic("Live migration", "design", "build", ("live_migration",), values.live_migration),
+    Topic("MPIO", "design", ("storage/mpio",), values.mpio),
+    Topic("Volumes", "design", ("storage/volumes", "storage"), values.volumes),
+    Topic("Virtual disks", "design", ("vms/*/disks/*/format", "vms"), values.virtual_disks),
+    Topic("Live migration", "design", ("live_migration",), values.live_migration),
     Topic(
         "Cluster name",
         "design",
-        "build",
         ("cluster", "quorum", "nodes", "directory", "title"),
         values.cluster,
     ),
-    Topic("Growth", "design", "proposal", ("capacity/growth_percent", "capacity"), values.growth),
+    Topic("Growth", "design", ("capacity/growth_percent", "capacity"), values.growth),
+    Topic("vCPU ratio", "design", ("capacity/vcpus_per_core_limit",), values.vcpu_ratio),
     Topic(
         "Resilience",
         "design",
-        "proposal",
         ("capacity/node_failures_to_tolerate",),
         values.resilience,
     ),
-    Topic("Environment", "design", "proposal", ("environment",), values.environment),
-    Topic("Other settings", "design", "build", ("",)),
+    Topic("Environment", "design", ("environment",), values.environment),
+    Topic("Other settings", "design", ("",)),
 )
 
 

@@ -20,9 +20,7 @@ PARTS = {
     "build": Part("Build", "The engineer", "Values, cabling, steps and tests"),
     "handover": Part("Handover", "The operations team", "Operating procedures"),
 }
-LAB_PARTS = PARTS | {
-    "design": Part("Design", "The approver", "Summary, sizing and points to confirm")
-}
+LAB_PARTS = PARTS | {"design": Part("Design", "The approver", "Summary, sizing and open questions")}
 AS_BUILT_PARTS = {
     SUMMARY: Part("Assessment", "The client", "The risks and recommended changes on one page"),
     "design": Part("Findings", "The cluster's owner", "Summary, findings and capacity"),

@@ -106,6 +106,12 @@ class Recommendation:
         """Return the guesses on which the price and the downtime of the changes depend."""
         return open_guesses(self._after.plan)
 
+    @property
+    def further_guesses(self) -> list[OpenGuess]:
+        """Return the guesses that become open questions only once the changes are planned."""
+        asked = [guess.fact for guess in open_guesses(self._original)]
+        return [guess for guess in self.guesses if guess.fact not in asked]
+
     @cached_property
     def plan(self) -> Plan:
         """Return the plan with the changes. A running cluster gains a baseline and marks."""

@@ -23,6 +23,7 @@ FORMAT = "cluster-plan-findings/1"
 Verdict = Literal["supported", "unsupported", "not_buildable", "incomplete"]
 GRAVE = (Level.BLOCKER, Level.UNSUPPORTED)  # the levels that rule out the verdict Supported
 FAULTS = (*GRAVE, Level.RISK)
+PROBLEM_LEVELS = (*FAULTS, Level.ADVICE)  # all but the level of missing values
 _DECIDING_LEVEL: dict[Verdict, Level] = {  # the level of the findings that decide the verdict
     "not_buildable": Level.BLOCKER,
     "unsupported": Level.UNSUPPORTED,

@@ -120,4 +120,4 @@ def texts_of(part):
 
 def sheets_of(plan):
     """Return the teams' sheets in the order in which they are printed."""
-    return tuple(team_sheets(plan, check(plan), INFO))
+    return tuple(team_sheets(plan, INFO))

@@ -12,7 +12,7 @@ from planner.documents.chapters.decisions import decisions
 from planner.documents.chapters.failure_summary import describe_result, failure_table
 from planner.documents.chapters.key_assumptions import key_assumptions
 from planner.documents.chapters.nodes import network_tables
-from planner.documents.chapters.question_owners import WHO
+from planner.documents.proposal.question_owners import WHO
 from planner.documents.chapters.storage import array_table
 from planner.documents.chapters.storage_sizing import storage_sizing
 from planner.documents.chapters.verdict_reason import verdict_label

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.documents.chapters.key_assumptions import key_assumptions
-from planner.documents.chapters.question_owners import WHO
+from planner.documents.proposal.question_owners import WHO
 from planner.schema import Certification
 from planner.sizing import quick_start
 from tests.documents.corpus import plan_named

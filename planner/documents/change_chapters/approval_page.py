@@ -4,23 +4,21 @@ from collections.abc import Iterator
 
 from planner.change_plan import ChangePlan, change_plan, dated_tasks
 from planner.change_plan.domain_outages import domain_condition
-from planner.change_plan.guesses import open_guesses
 from planner.change_plan.model import task_numbers
 from planner.change_plan.remaining_findings import after_work
 from planner.change_plan.upgrade_summary import method_statement
 from planner.change_plan.waits import wait_statements
 from planner.core.plan import Plan
 from planner.documents.change_chapters.phrases import describe_change
-from planner.documents.chapters.conditions import conditions
 from planner.documents.chapters.configuration import rows_table
-from planner.documents.chapters.confirmation_tables import CHECKS, check_table
+from planner.documents.chapters.confirmation_tables import CHECKS, confirmations
 from planner.documents.chapters.cover import NOT_CHOSEN
 from planner.documents.chapters.own_decisions import (
     grouped_by_period,
     omitted_tests,
     window_statements,
 )
-from planner.documents.chapters.resilience import in_words
+from planner.documents.chapters.question_table import question_table
 from planner.documents.chapters.summary_tables import what_remains
 from planner.documents.chapters.task_table import deadline_notices, task_table
 from planner.documents.confirmed_values import confirmed_cluster_name
@@ -36,6 +34,7 @@ from planner.documents.content.blocks import (
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.content.drawn import fitted_drawings
 from planner.documents.content.one_page import height_mm, page_height_mm
+from planner.documents.open_questions import open_questions
 from planner.rules import Report
 
 UNTESTED = "The commands have not been run on Windows. Try them in a lab first."
@@ -52,32 +51,31 @@ def change_subtitle(plan: Plan) -> str:
 
 
 def approval_page(plan: Plan, report: Report, info: DocumentInfo) -> tuple[Block, ...]:
-    """Return the page. It has drawings only if the tasks and assumptions leave room for them."""
+    """Return the page. It has drawings only if the tasks and checks leave room for them.
+
+    Open questions precede the signature, so the two may continue on a second page.
+    """
+    questions = question_table(open_questions(report))
     change = dated_tasks(plan, info.dates)
     opening = [Callout("Not chosen", NOT_CHOSEN, is_warning=True)] if info.is_not_chosen else []
     page_mm = page_height_mm(info, change_title(plan), change_subtitle(plan))
     states = {"Today": plan.baseline or plan, "Afterward": plan}
     if not change.tasks:
-        return (*opening, *_why_no_tasks(change), *fitted_drawings(states, page_mm))
+        return (*opening, *_why_no_tasks(change), *fitted_drawings(states, page_mm), *questions)
 
-    opening.append(_downtime(change, len(open_guesses(plan))))
+    opening.append(_downtime(change))
     for shortfall in change.shortfalls:
         opening.append(Callout("Not enough storage for the migration", shortfall, is_warning=True))
     opening += deadline_notices(plan, change)
     signature = rows_table("", ("Approved by", "Date", "Signature"), [(BLANK, BLANK, BLANK)])
-    closing: tuple[Text | Table, ...] = (
-        *conditions(open_guesses(plan)),
-        *what_remains(after_work(report)),
-        *omitted_tests(change),
-        *signature,
-    )
+    closing: tuple[Text | Table, ...] = (*what_remains(after_work(report)), *omitted_tests(change))
     tasks = grouped_by_period(change, task_table(change, UNTESTED))
-    free_mm = page_mm - height_mm((*opening, tasks, *closing))
-    checks: tuple[Text | Table, ...] = check_table(CHECKS, change.confirmations)
+    free_mm = page_mm - height_mm((*opening, tasks, *closing, *signature))
+    checks: tuple[Text | Table, ...] = confirmations(plan)
     if checks and height_mm(checks) > free_mm:
         checks = (_statements_only(change),)
     drawings = fitted_drawings(states, free_mm - height_mm(checks))
-    return (*opening, *drawings, tasks, *checks, *closing)
+    return (*opening, *drawings, tasks, *checks, *closing, *questions, *signature)
 
 
 def _statements_only(change: ChangePlan) -> Text:
@@ -101,7 +99,7 @@ def _why_no_tasks(change: ChangePlan) -> Iterator[Block]:
         )
 
 
-def _downtime(change: ChangePlan, guess_count: int) -> Callout:
+def _downtime(change: ChangePlan) -> Callout:
     sentences = []
     without_validation = change.without_full_validation
     if without_validation.memory_to_free_gib:
@@ -121,7 +119,5 @@ def _downtime(change: ChangePlan, guess_count: int) -> Callout:
         )
     sentences += window_statements(change)
     sentences += wait_statements(change)
-    if count := guess_count + len(change.confirmations):
-        sentences.append(f"Confirm the {in_words(count, 'assumption')} first.")
     is_warning = change.downtime != "none" or bool(exposed)
     return Callout(change.downtime_statement, " ".join(sentences), is_warning=is_warning)

@@ -1,21 +1,20 @@
 """The end of the design part: what the approver confirms, and a place to sign."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
-from planner.change_plan import change_plan
 from planner.change_plan.build_obstacle import build_obstacle
-from planner.change_plan.guesses import open_guesses
 from planner.core.baseline import Device
 from planner.core.kept_hosts import kept_hosts, other_nodes
 from planner.core.plan import Plan
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.plan_terms import is_rolling_upgrade
-from planner.documents.chapters.conditions import CONDITIONS
 from planner.documents.chapters.configuration import rows_table
-from planner.documents.chapters.key_assumptions import key_assumptions
-from planner.documents.chapters.open_points import open_questions
-from planner.documents.content.blocks import BLANK, Block, Bullets, Section, Text
+from planner.documents.chapters.confirmation_tables import confirmations
+from planner.documents.chapters.question_table import question_table
+from planner.documents.chapters.resilience import in_words
+from planner.documents.content.blocks import BLANK, Block, Section, Text
 from planner.documents.host_turns import host_turns
+from planner.documents.open_questions import OpenQuestion
 from planner.documents.shared_hardware import is_shared
 from planner.rules import Report
 
@@ -43,20 +42,18 @@ INTERRUPTS_DEVICES = (
 )
 
 
-def approval(plan: Plan, report: Report, *, has_advice: bool = False) -> Section:
+def approval(
+    plan: Plan, report: Report, questions: Sequence[OpenQuestion], *, has_advice: bool = False
+) -> Section:
     blocks: list[Block] = [Text(warning) for warning in _reuse_warnings(plan)]
-    if statements := tuple(guess.statement for guess in open_guesses(plan)):
-        blocks.append(Bullets(CONDITIONS, statements, "box"))
-    assumptions = key_assumptions(plan, "client", "vendor")
+    if count := plan.powered_off_vms:
+        subject = "powered-off VM is" if count == 1 else f"{in_words(count, 'powered-off VM')} are"
+        blocks.append(Text(f"The {subject} not included in the new cluster."))
     if plan.is_change:
-        assumptions += tuple(each.statement for each in change_plan(plan).confirmations)
-    if assumptions:
-        blocks.append(Bullets("Confirm or correct these assumptions:", assumptions, "box"))
-    blocks += open_questions(
-        plan, report, ("client", "vendor", "consultant"), ("proposal", "order")
-    )
+        blocks += confirmations(plan)
+    blocks += question_table(questions)
     if plan.environment == "lab" or report.verdict == "not_buildable" or build_obstacle(plan):
-        return Section("", "Points to confirm", tuple(blocks))
+        return Section("", "Before the build", tuple(blocks))
     has_findings = any(not finding.missing for finding in report.findings)
     sentences = (SCOPE, FINDINGS if has_findings else "", ADVICE if has_advice else "")
     blocks.append(Text(" ".join(filter(None, sentences))))

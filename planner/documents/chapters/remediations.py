@@ -11,12 +11,12 @@ from planner.core.plan import Plan
 from planner.core.subject_labels import subject_label
 from planner.documents.chapters import findings
 from planner.documents.chapters.as_built import unread_warning
-from planner.documents.chapters.open_points import PART_DEPTH
 from planner.documents.chapters.resilience import capitalize
 from planner.documents.chapters.settings import notes
 from planner.documents.chapters.verdict_reason import NOT_CERTIFIED, describe_uncertified
 from planner.documents.content.blocks import Block, Column, Table, Text, table
 from planner.documents.content.groups import make_grouped_table
+from planner.documents.open_questions.missing_text import PART_DEPTH
 from planner.documents.prerequisites.model import names_in_sentence
 from planner.rules import Finding, Report
 from planner.rules.problems import Problem, as_problems

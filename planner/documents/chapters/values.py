@@ -18,15 +18,13 @@ from planner.documents.chapters.configuration import (
     tidy,
 )
 from planner.documents.chapters.nodes import address_tables
-from planner.documents.chapters.open_points import open_questions
 from planner.documents.chapters.settings import credential_guard
 from planner.documents.content.blocks import BLANK, Block, Table
-from planner.rules import Report
 
 WWPNS_PER_TABLE = 3
 
 
-def values(plan: Plan, report: Report, left_out: Collection[str] = ()) -> tuple[Block, ...]:
+def values(plan: Plan, left_out: Collection[str] = ()) -> tuple[Block, ...]:
     """Return the tables, except those that belong to the chapters in ``left_out``."""
     tables: list[Table] = []
     if "settings" not in left_out:
@@ -37,9 +35,6 @@ def values(plan: Plan, report: Report, left_out: Collection[str] = ()) -> tuple[
     if "storage" not in left_out:
         tables += _luns(plan)
         tables += tidy(storage.share_table(plan))
-    tables += open_questions(
-        plan, report, ("client", "vendor", "consultant"), ("build", "handover")
-    )
     return tuple(tables)
 
 

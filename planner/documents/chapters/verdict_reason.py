@@ -12,6 +12,7 @@ from planner.rules.report import GRAVE, count_findings
 NOT_CERTIFIED = "certification.not-certified"
 OUT_OF_SUPPORT = "lifecycle.out-of-support"
 SUPPORT_ENDED = "Valid, but out of support"
+NO_VERDICT = "There is no verdict until this question is answered:"
 WITH_RISKS = "Supported, with risks"
 IF_CERTIFIED_WITH_RISKS = "Supported if certified, with risks"
 

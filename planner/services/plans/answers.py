@@ -55,7 +55,7 @@ def save_answered_plan(
         if facts and today and not is_outdated(row, today):
             corrected = with_answers(today.document, facts)
             saved_today = save(row=today, plan=corrected, version=today.version)
-            row = _follow_today(_reload(row), saved_today, by)
+            row = follow_today(row, saved_today.row, by)
             updated = row.document
             own = Saved(row, updated, made_revision=False)
             if planned:
@@ -71,13 +71,16 @@ def _reload(row: PlanRow) -> PlanRow:
     return PlanRow.objects.select_related("team", "project").get(pk=row.pk)
 
 
-def _follow_today(row: PlanRow, today: Saved, by: User) -> PlanRow:
+@transaction.atomic
+def follow_today(row: PlanRow, today: PlanRow, by: User) -> PlanRow:
     """Give even an accepted option its own answer, unless the consequences need a review."""
-    if not is_outdated(row, today.row):
+    lock_project(row)
+    row, today = _reload(row), _reload(today)
+    if not is_outdated(row, today):
         return row
     plan = row.document
-    correction = apply_corrections(plan, today.plan)
+    correction = apply_corrections(plan, today.document)
     if correction.needs_review or with_corrected_hardware(plan, correction.plan) != correction.plan:
         return row
-    choices = ConflictChoices(seen=today.row.version)
-    return update_option(row=row, version=row.version, today=today.row, by=by, choices=choices)
+    choices = ConflictChoices(seen=today.version)
+    return update_option(row=row, version=row.version, today=today, by=by, choices=choices)

@@ -18,7 +18,7 @@ from planner.schema.field_info import FieldInfo
 from planner.schema.fields import Version
 from planner.services.known_models import KnownModel
 from planner.web.build.question_forms import QuestionForm, ValueInput, wizard_field
-from planner.web.findings.question_list import OpenQuestion
+from planner.web.findings.question_list import FormTopic
 
 OTHER = "other"  # choice for a model that is not listed
 CATALOG_FIELDS = ("status", "checked_on", "catalog_url")
@@ -44,7 +44,7 @@ class HardwareForm(QuestionForm):
         self,
         data: Any,
         *,
-        question: OpenQuestion,
+        question: FormTopic,
         plan: Plan,
         hardware: LikeParts,
         models: Mapping[str, KnownModel],

@@ -1,11 +1,11 @@
 """Forms for answering an open question and for sending questions to someone by link.
 
-An ``OpenQuestion`` asks for one or more values. Each value is an instance of the ``Question``
+A ``FormTopic`` asks for one or more values. Each value is an instance of the ``Question``
 model, which names a field and the paths of the objects (``places``) that one answer applies to. It
 has a primary key only if it was sent by link. A custom question is free text and has no places.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, get_origin
 
@@ -26,7 +26,8 @@ from planner.models import Question
 from planner.schema.field_info import FieldInfo
 from planner.services.client_question_answers import answer_text, class_at, note_text
 from planner.services.client_questions import MAX_VALUES, Answer, value_key
-from planner.web.findings.question_list import OpenQuestion, place_text
+from planner.web.build.question_choices import LinkChoice
+from planner.web.findings.question_list import FormTopic, place_text
 from planner.web.forms.field_factory import NO_PLAN, FieldFactory
 from planner.web.forms.fields import ParsedField, read_list
 from planner.web.grid.empty_addresses import FIELDS as ADDRESSES, FILL
@@ -65,7 +66,7 @@ class QuestionForm(forms.Form):
         self,
         data: Any,
         *,
-        question: OpenQuestion,
+        question: FormTopic,
         plan: Plan | None = None,
         others: Sequence[Plan] = (),
     ) -> None:
@@ -152,7 +153,7 @@ class AnswerForm(QuestionForm):
         widget=forms.TextInput(attrs={"autocomplete": "name"}),
     )
 
-    def __init__(self, data: Any, *, question: OpenQuestion, who: str) -> None:
+    def __init__(self, data: Any, *, question: FormTopic, who: str) -> None:
         super().__init__(data, question=question)
         # A question has one note, which is stored with one of its values.
         values_with_notes = (value for value in question.values if value.note)
@@ -302,24 +303,16 @@ class QuestionLinkForm(PublicLinkForm):
         data: Any = None,
         *,
         recipient: str,
-        questions: Sequence[OpenQuestion],
+        choices: Sequence[LinkChoice],
         picked: Sequence[str],
-        sent_to: Mapping[str, str],
     ) -> None:
-        """Offer ``questions`` as choices, preselecting those whose slugs are in ``picked``.
-
-        ``sent_to`` maps the slug of each question that is already on an active link to that link's
-        recipient, who is named next to the choice.
-        """
+        """Offer the ``choices``, preselecting those whose slugs are in ``picked``."""
         super().__init__(data, initial={"label": recipient, "picked": picked})
-        self.questions = {question.slug: question for question in questions if question.values}
-        choices: forms.MultipleChoiceField = self.fields["picked"]  # type: ignore[assignment]
-        labels = {slug: question.title for slug, question in self.questions.items()}
-        for slug in labels.keys() & sent_to.keys():
-            labels[slug] += f" (sent to {sent_to[slug]})"
-        choices.choices = list(labels.items())
-        if not self.questions:
-            choices.widget = forms.MultipleHiddenInput()
+        self.values_by_slug = {choice.slug: choice.values for choice in choices}
+        field: forms.MultipleChoiceField = self.fields["picked"]  # type: ignore[assignment]
+        field.choices = [(choice.slug, choice.label) for choice in choices]
+        if not choices:
+            field.widget = forms.MultipleHiddenInput()
 
     def clean_own(self) -> list[str]:
         lines = [" ".join(line.split()) for line in self.cleaned_data["own"].splitlines()]
@@ -355,8 +348,6 @@ class QuestionLinkForm(PublicLinkForm):
         """Return the missing values of the selected questions, then the free-text questions."""
         missing_values = []
         for slug in self.cleaned_data["picked"]:
-            missing_values += [
-                value for value in self.questions[slug].values if value.value is None
-            ]
+            missing_values += self.values_by_slug[slug]
         custom_questions = [Question(words=text) for text in self.cleaned_data["own"]]
         return missing_values + custom_questions

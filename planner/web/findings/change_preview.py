@@ -7,6 +7,7 @@ from uuid import UUID
 
 from planner.comparison.findings import finding_changes
 from planner.rules import Finding, Level, Report, Rule
+from planner.rules.report import PROBLEM_LEVELS
 from planner.web.findings.findings import FoldedFindings, fold_findings
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import Question, questions_of
@@ -39,14 +40,11 @@ class ChangePreview:
 
     @property
     def levels(self) -> list[tuple[str, int, int]]:
-        """Return a (finding level, count before, count after) tuple for each level in use.
-
-        For the open question level, the counts are numbers of questions rather than findings.
-        """
+        """Return a (finding level, count before, count after) tuple for each level in use."""
         old_counts, new_counts = self.before.points, self.after.points
         return [
             (str(level), old_counts[level], new_counts[level])
-            for level in Level
+            for level in PROBLEM_LEVELS
             if old_counts[level] or new_counts[level]
         ]
 

@@ -1,7 +1,6 @@
 """The template context that all pages of a plan share."""
 
 from planner.rules import Report
-from planner.web.findings.findings import verdict_sentence
 from planner.web.plan_access import OpenedPlan
 
 
@@ -11,5 +10,4 @@ def plan_page_context(opened: OpenedPlan, report: Report) -> dict[str, object]:
         "plan": opened.plan,
         "editable": opened.editable,
         "report": report,
-        "sentence": verdict_sentence(report),
     }

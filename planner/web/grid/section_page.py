@@ -85,7 +85,7 @@ def findings_panel(
         "report": report,
         "section": section,
         "of_item": bool(subject),
-        "counts": level_counts(findings, len(questions)),
+        "counts": level_counts(findings),
         "folds": fold_findings(findings, links),
         "questions": questions[:QUESTIONS_SHOWN],
         "more_questions": questions[QUESTIONS_SHOWN:],

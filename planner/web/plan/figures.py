@@ -78,6 +78,4 @@ def _memory(worst: Tolerance) -> Figure:
 def _findings(report: Report) -> Figure:
     count = sum(report.points[level] for level in Level if level is not Level.UNKNOWN)
     label = "finding" if count == 1 else "findings"
-    if report.question_count:
-        label += f", {pluralize(report.question_count, 'open question')}"
     return Figure(str(count), label, "plan-findings")

@@ -20,7 +20,7 @@ from planner.services import client_questions
 from planner.services.link_visits import count_view
 from planner.services.teams.teams import document_branding
 from planner.web.build.question_forms import AnswerForm
-from planner.web.findings.question_list import OpenQuestion, group_into_questions
+from planner.web.findings.question_list import FormTopic, group_into_questions
 from planner.web.http import PublicRequest, public_url
 from planner.web.link_password import is_unlocked, password_page
 from planner.web.public_pages import PAGE, CountedResponse, not_found_page, public_page
@@ -77,9 +77,7 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
     return HttpResponse(html)
 
 
-def _requested_question(
-    request: PublicRequest, questions: Sequence[OpenQuestion]
-) -> OpenQuestion | None:
+def _requested_question(request: PublicRequest, questions: Sequence[FormTopic]) -> FormTopic | None:
     slug = (request.POST or request.GET).get("q", "")
     for question in questions:
         if question.slug == slug:
@@ -88,12 +86,12 @@ def _requested_question(
     return None if has_reached_end else _first_unanswered(questions)
 
 
-def _first_unanswered(questions: Sequence[OpenQuestion]) -> OpenQuestion | None:
+def _first_unanswered(questions: Sequence[FormTopic]) -> FormTopic | None:
     return next((question for question in questions if not question.is_answered), None)
 
 
 def _redirect_to_next(
-    request: PublicRequest, later_questions: Sequence[OpenQuestion], open_ids: set[int]
+    request: PublicRequest, later_questions: Sequence[FormTopic], open_ids: set[int]
 ) -> HttpResponse:
     """Go to the next unanswered question, and note if a posted value was already settled."""
     settled_ids = _read_posted_ids(request) - open_ids

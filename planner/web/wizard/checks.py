@@ -85,7 +85,7 @@ class Check:
 
 @dataclass(frozen=True, slots=True)
 class Checks:
-    """The lines to show, and the number of problems and questions that did not fit."""
+    """The lines to show, and the number of problems that did not fit."""
 
     lines: list[Check]
     more: int
@@ -106,7 +106,7 @@ def step_for_checks(steps: Sequence[Step]) -> Step:
     return steps[0] if len(steps) == 1 else LAST
 
 
-def checks_for(step: Step, report: Report) -> Checks:
+def checks_for(step: Step, report: Report, *, with_questions: bool = True) -> Checks:
     """Return a step's checks. The last step shows those of the whole plan."""
     plan = report.plan
     groups = open_findings(report)
@@ -117,7 +117,7 @@ def checks_for(step: Step, report: Report) -> Checks:
     if step is not LAST:
         faults.sort(key=_cause_first)
     minor_problems = [problem for problem in step_problems if not problem.is_fault]
-    questions = [group for group in groups if group[0].missing]
+    questions = [group for group in groups if with_questions and group[0].missing]
     # The most urgent lines come first, and only those that fit are worked out.
     lines = chain(
         _pinned_lines(faults),
@@ -127,11 +127,11 @@ def checks_for(step: Step, report: Report) -> Checks:
         _other_lines(step, report),
     )
     max_lines = max(USUAL_LINES, min(len(faults), MAX_FAULTS))
-    more = max(0, len(groups) - max_lines)
     shown = [*_refusal_lines(step, plan), *islice(lines, max_lines)]
     if step.slug == "nodes" and kept_hosts(plan) and not migration_refusals(plan):
         fault_count = min(len(faults), max_lines)
         shown[fault_count:fault_count] = _kept_host_lines(plan)
+    more = len(step_problems) - sum(check.problem is not None for check in shown)
     return Checks(shown, more, tuple(faults))
 
 

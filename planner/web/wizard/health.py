@@ -1,4 +1,4 @@
-"""What the assessment shows below its headline: current faults and the decisive questions."""
+"""What the assessment shows below its headline: current faults and the form for the switches."""
 
 from dataclasses import replace
 from typing import Any, NamedTuple
@@ -18,19 +18,14 @@ from planner.core.health import (
 from planner.rules import Level
 from planner.schema import Observation
 from planner.services.plans.saving import save_derived_plan
-from planner.web.findings.fix_links import PlanLinks
-from planner.web.findings.open_questions import Question, questions_of
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, read_version
 from planner.web.wizard.fault_form import FaultForm
-from planner.web.wizard.finding_steps import is_guess
 from planner.web.wizard.switch_form import SwitchForm
 
-MAX_QUESTIONS = 3
 MAX_FAULTS = 4  # The others are one click away.
-SWITCH_FIELDS = ("switch", "max_mtu", "dcb")
 OUTDATED = "Nothing was saved because the plan has changed. Check your answers, and save again."
 
 
@@ -49,7 +44,6 @@ def health_context(opened: OpenedPlan) -> dict[str, Any]:
         lines.append(FaultLine(_key(fault), level, describe_fault(fault), remedy_for(fault)))
     switch_form = SwitchForm(plan)
     asks_about_switches = opened.editable and bool(switch_form.fields)
-    questions = _decisive_questions(opened, SWITCH_FIELDS if asks_about_switches else ())
     is_incomplete = opened.report.verdict == "incomplete"
     return {
         "worst_faults": lines[:MAX_FAULTS],
@@ -58,19 +52,8 @@ def health_context(opened: OpenedPlan) -> dict[str, Any]:
         "health_check": describe_health_check(plan),
         "fault_form": FaultForm(plan),
         "switch_form": switch_form,
-        "questions": questions,
         "awaits_answers": is_incomplete and asks_about_switches,
     }
-
-
-def _decisive_questions(opened: OpenedPlan, asked_fields: tuple[str, ...]) -> list[Question]:
-    findings = (
-        finding
-        for finding in opened.report.findings
-        if finding.missing not in asked_fields and not is_guess(finding)
-    )
-    questions = questions_of(findings, PlanLinks(opened.plan, opened.row.code))
-    return [question for question in questions if question.grave][:MAX_QUESTIONS]
 
 
 def _key(fault: Observation) -> str:

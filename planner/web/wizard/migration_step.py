@@ -11,7 +11,6 @@ from planner.web.http import PageRequest
 from planner.web.migration_refusals import migration_refusals
 from planner.web.plan_access import open_plan, plan_page
 from planner.web.wizard import first_run
-from planner.web.wizard.missing_values import missing_values
 from planner.web.wizard.navigation import navigation
 from planner.web.wizard.steps import MIGRATION
 from planner.web.wizard.tasks import tasks_context
@@ -36,5 +35,4 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     }
     if any(wave.vms for wave in change.vm_moves):
         context |= tasks_context(request, opened)
-        context["missing_values"] = list(missing_values(request, opened))
     return render(request, "wizard/migration.html", context)

@@ -70,8 +70,8 @@ def _stop(step: Step, plan: Plan, findings: Sequence[Finding], *, is_answered: b
             return Stop(step, title, pluralize(count, singular, plural), level)
     if not (is_answered and step.summary):
         return Stop(step, title, differences(plan).get(step.slug, ""))
-    if count := sum(_is_important_question(finding) for finding in findings):
-        return Stop(step, title, pluralize(count, "question"), Level.UNKNOWN)
+    if any(_is_important_question(finding) for finding in findings):
+        return Stop(step, title, "Needs answers", Level.UNKNOWN)
     summary = step.summary(plan)
     return Stop(
         step, title, differences(plan).get(step.slug, summary.brief), is_done=not summary.is_open

@@ -65,4 +65,5 @@ def questions_step(row: PlanRow, until: Stage, title: str) -> NextStep | None:
     if not asks:
         return None
     url = reverse("plan-questions", args=[row.code])
-    return NextStep(title, "", "Answer questions", url, asks=asks)
+    text = f"Some answers are needed before the {until}."
+    return NextStep(title, text, "Answer questions", url, asks=asks)

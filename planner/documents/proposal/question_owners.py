@@ -4,15 +4,6 @@ from dataclasses import dataclass
 from typing import Literal
 
 Who = Literal["network", "storage", "directory", "facilities", "client", "vendor", "consultant"]
-WHO: dict[Who, str] = {
-    "network": "network team",
-    "storage": "storage team",
-    "directory": "Active Directory team",
-    "facilities": "facilities",
-    "client": "client",
-    "vendor": "hardware vendor",
-    "consultant": "consultant",
-}
 
 
 @dataclass(frozen=True, slots=True)

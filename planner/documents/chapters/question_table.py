@@ -1,0 +1,54 @@
+"""Prints the open questions, and warns of the placeholders that stand in for their answers."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from planner.core.formatting import and_list, pluralize
+from planner.documents.content.blocks import Callout, Heading, Section, Table, TableCell
+from planner.documents.open_questions import OpenQuestion
+from planner.documents.open_questions.placeholders import IN_COMMANDS
+from planner.rules.stages import STAGE_TITLES
+
+HEADINGS = (
+    Heading("No.", 5, "text"),
+    Heading("Question", 29, "text"),
+    Heading("Assumed or missing", 37, "text"),
+    Heading("Needed before", 11, "text"),
+    Heading("Answer", 18, "text"),
+)
+
+
+def question_table(questions: Sequence[OpenQuestion]) -> tuple[Table, ...]:
+    rows = []
+    for number, question in enumerate(questions, start=1):
+        guess = question.guess
+        command = guess.fact.how if guess and guess.fact.is_command else ""
+        cells = (
+            TableCell(str(number)),
+            TableCell(question.text),
+            TableCell(question.details, note=f"To find out, run {command}" if command else ""),
+            TableCell(STAGE_TITLES[question.due]),
+            TableCell("", "blank"),
+        )
+        rows.append(cells)
+    caption = pluralize(len(rows), "open question")
+    return (Table(caption, HEADINGS, tuple(rows), dense=True),) if rows else ()
+
+
+def with_placeholder_warning(
+    part: Iterable[Section], questions: Sequence[OpenQuestion]
+) -> list[Section]:
+    """Start a part with the names and addresses that nobody should configure yet."""
+    sections = [section for section in part if section.body]
+    statements = {
+        str(number): question.guess.statement
+        for number, question in enumerate(questions, start=1)
+        if question.guess and question.guess.fact in IN_COMMANDS
+    }
+    if not (sections and statements):
+        return sections
+    noun = "question" if len(statements) == 1 else "questions"
+    title = f"Answer open {noun} {and_list(statements)}, and print this part again"
+    warning = Callout(title, " ".join(statements.values()), is_warning=True)
+    first, *others = sections
+    return [replace(first, body=(warning, *first.body)), *others]
