@@ -5,7 +5,6 @@ from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
 from planner.change_plan.guesses.situation import Situation, WorkKind
-from planner.change_plan.model import Confirmation
 from planner.core.assumptions import is_assumed
 from planner.core.paths import Names, parts_at
 from planner.core.plan import Plan
@@ -51,10 +50,6 @@ class Fact:
 class OpenGuess(NamedTuple):
     fact: Fact
     statement: str
-
-    @property
-    def confirmation(self) -> Confirmation:
-        return Confirmation(self.fact.key, self.statement, self.fact.how, self.fact.is_command)
 
     def as_json(self) -> dict[str, str]:
         return {

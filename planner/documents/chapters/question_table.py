@@ -21,12 +21,14 @@ HEADINGS = (
 def question_table(questions: Sequence[OpenQuestion]) -> tuple[Table, ...]:
     rows = []
     for number, question in enumerate(questions, start=1):
-        guess = question.guess
-        command = guess.fact.how if guess and guess.fact.is_command else ""
+        how = ""
+        if question.guess:
+            fact = question.guess.fact
+            how = f"To find out, run {fact.how}" if fact.is_command else fact.how
         cells = (
             TableCell(str(number)),
             TableCell(question.text),
-            TableCell(question.details, note=f"To find out, run {command}" if command else ""),
+            TableCell(question.details, note=how),
             TableCell(STAGE_TITLES[question.due]),
             TableCell("", "blank"),
         )

@@ -9,7 +9,8 @@ from planner.core.formatting import pluralize, utilization
 from planner.core.plan import Plan
 from planner.core.rooms import site_noun
 from planner.core.vms import total_load
-from planner.rules import Level, Report
+from planner.rules import Report
+from planner.rules.report import PROBLEM_LEVELS
 
 NOT_KNOWN = "\N{EN DASH}"
 
@@ -76,6 +77,6 @@ def _memory(worst: Tolerance) -> Figure:
 
 
 def _findings(report: Report) -> Figure:
-    count = sum(report.points[level] for level in Level if level is not Level.UNKNOWN)
+    count = sum(report.points[level] for level in PROBLEM_LEVELS)
     label = "finding" if count == 1 else "findings"
     return Figure(str(count), label, "plan-findings")
