@@ -21,6 +21,6 @@ from tests.support.owned import ARRAYS, SERVERS, SWITCHES, owning
 def test_approver_learns_what_the_build_does_to_hardware_in_use(owned, expected):
     plan = owning(quick_start({}), *owned)
 
-    blocks = approval(plan, check(plan)).body
+    blocks = approval(plan, check(plan), ()).body
 
     assert [e for e in (ERASES_SERVERS, INTERRUPTS_DEVICES) if Text(e) in blocks] == expected

@@ -1,7 +1,4 @@
-"""Tests for how the build plan shows assumed values, such as those the quick start fills in.
-
-These values still need to be confirmed.
-"""
+"""Tests for how the build plan shows assumed values, such as those the quick start fills in."""
 
 from dataclasses import replace
 
@@ -11,7 +8,7 @@ from planner.core.assumptions import assumed_places, confirm
 from planner.designer.answering import derive
 from planner.designer.topic_values import guests
 from planner.documents.build_plan import annex, build_plan
-from planner.documents.chapters.assumptions import tables_to_confirm
+from planner.documents.chapters.assumptions import assumed_values
 from planner.documents.html import document_html
 from planner.rules import check
 from planner.schema import Assumption
@@ -39,7 +36,7 @@ def document_of(plan, info=INFO):
 
 def rows_of(plan):
     """Map each subject in the appendix's table of assumed values to its values and remarks."""
-    _, table = tables_to_confirm(plan)
+    (table,) = assumed_values(plan)
     rows = (row for index, row in enumerate(table.rows) if index not in table.groups)
     return {row[0].text: (row[1].text, row[2].text) for row in rows}
 
@@ -47,7 +44,7 @@ def rows_of(plan):
 def test_build_plan_with_assumed_values_lists_them_in_the_appendix(derived):
     html = document_html(annex(derived, check(derived), INFO))
 
-    assert html.index("Assumed values") < html.index("To be confirmed by Fabrikam")
+    assert html.index("Suggested values") < html.index("Names and addresses")
     assert "Full speed" not in html
 
 
@@ -78,14 +75,14 @@ def test_cover_verdict_depends_on_plan_stage(derived, stage, verdict):
     assert document.cover.verdict == verdict
 
 
-def test_cover_at_proposal_stage_says_open_questions_can_wait_until_order_is_placed():
+def test_cover_at_proposal_stage_mentions_questions_that_are_due_later():
     plan = example("article-fc")
     nodes = tuple(replace(node, update_level=None) for node in plan.nodes)
 
     cover = document_of(replace(plan, nodes=nodes, assumed=(MEMORY,))).cover
 
     assert cover.title == "Valid, but out of support"
-    assert cover.text.endswith("to be confirmed.")
+    assert cover.text.endswith("The plan still has open questions.")
 
 
 def test_verdict_on_the_cover_stays_the_same_after_assumed_values_are_confirmed(derived):
@@ -112,7 +109,7 @@ def test_confirmed_subject_is_left_out():
 
 
 def test_plan_whose_assumptions_are_all_stated_elsewhere_has_no_table(derived):
-    assert tables_to_confirm(replace(derived, assumed=(MEMORY, POWER))) == ()
+    assert assumed_values(replace(derived, assumed=(MEMORY, POWER))) == ()
 
 
 def test_assumed_vlans_include_the_untagged_network():

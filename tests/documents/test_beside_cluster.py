@@ -13,6 +13,7 @@ from planner.core.baseline import start_change
 from planner.core.paths import with_value
 from planner.core.rename_detection import apply_renames
 from planner.designer.planned_changes import replace_array, replace_servers
+from planner.documents.open_questions import open_questions
 from planner.documents.proposal.english.measures import change_name
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.recommendation import recommend
@@ -117,8 +118,9 @@ def test_migration_from_hyper_v_does_not_mention_vmware():
 
 def test_name_that_is_left_blank_is_asked_for_but_does_not_change_the_verdict():
     assert check(beside()).for_stage("proposal").verdict == "supported"
-    assert "not enough information" not in text_of(beside(), "design")
-    assert "Cluster name" in text_of(beside(), "design")
+    assert "There is no verdict" not in text_of(beside(), "design")
+    assert any(("cluster", "name") in each.missing for each in open_questions(check(beside())))
+    assert "cluster name" in text_of(beside(), "design").lower()
 
 
 @pytest.mark.parametrize(("version", "is_in_doubt"), [("2019", True), ("2025", False)])

@@ -216,16 +216,15 @@ def test_document_status_appears_on_cover_and_in_footer(name, info, status):
     assert (info.stamp is not None) == ("Fingerprint " in document.footer)
 
 
-def test_release_shows_open_question_count_on_cover_and_in_footer():
+def test_release_mentions_open_questions_on_cover_and_in_footer():
     plan = replace(example("article-fc"), operations=Operations())
     report = check(plan)
     assert (report.verdict, report.question_count > 0) == ("supported", True)
 
     document = build_plan(plan, report, replace(ISSUED, stage="handover"))
 
-    told = f"{report.question_count} open question"
-    assert told in document.cover.text
-    assert told in document.footer
+    assert document.cover.text.endswith("The plan still has open questions.")
+    assert "For construction, with open questions" in document.footer
 
 
 def test_annex_shows_a_storage_failure_on_the_cluster_drawing():

@@ -23,6 +23,7 @@ from planner.documents.content.document_info import Attempt
 from planner.documents.content.one_page import MM_PER_POINT
 from planner.documents.content.steps import StepBlock
 from planner.documents.netbox.mapping import netbox_objects
+from planner.documents.open_questions import open_questions
 from planner.documents.printing import build_plan_document
 from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.registers import register_workbook
@@ -223,11 +224,20 @@ def test_word_file_has_the_same_steps():
 
 
 @pytest.mark.parametrize("paper", ["a4", "letter"])
-def test_approval_and_assessment_each_take_one_page(setter, paper):
-    for plan in (change("drawn"), change("new_servers"), change("drawn").baseline):
-        summary = build_plan_document(plan, replace(INFO, paper=paper), "summary")
+def test_only_open_questions_take_a_summary_to_a_second_page(setter, paper):
+    def page_texts(document):
+        pages = PdfReader(io.BytesIO(setter.document(document))).pages
+        return [" ".join(page.extract_text().split()) for page in pages]
 
-        assert len(PdfReader(io.BytesIO(setter.document(summary))).pages) == 1
+    info = replace(INFO, paper=paper)
+    assert len(page_texts(build_plan_document(change("drawn").baseline, info, "summary"))) == 1
+    for plan in (change("drawn"), change("new_servers")):
+        first, second = page_texts(build_plan_document(plan, info, "summary"))
+
+        questions = open_questions(check(plan))
+        caption = f"{len(questions)} open questions"
+        assert caption in first or second.startswith(caption)
+        assert second.index(questions[-1].text) < second.lower().index("approved by")
 
 
 def test_rollback_refers_to_the_steps_that_also_end_its_task():
@@ -283,5 +293,8 @@ def test_approval_page_lists_every_assumption_above_the_signature(name):
     plan = change(name)
     above, _ = text_of(plan, "summary").split("Approved by")
 
-    for assumption in (*change_plan(plan).confirmations, *open_guesses(plan)):
-        assert " ".join(assumption.statement.split()) in " ".join(above.split())
+    expected = [confirmation.statement for confirmation in change_plan(plan).confirmations]
+    for guess in open_guesses(plan):
+        expected += [guess.fact.question, guess.fact.otherwise or guess.statement]
+    for text in expected:
+        assert " ".join(text.split()) in " ".join(above.split())

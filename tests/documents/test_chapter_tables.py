@@ -90,33 +90,6 @@ def test_open_findings_are_grouped_into_one_entry_per_rule_and_level():
     assert set(keys) == expected
 
 
-def test_open_questions_are_grouped_by_field():
-    report = check(example("half-done-2019"))
-
-    questions = findings.open_questions(report)
-
-    fields = [question.field for question in questions]
-    assert len(fields) == len(set(fields))
-    subjects = {question.field: question.subjects for question in questions}
-    assert subjects["Edition"] == ()
-    assert subjects["Node: Memory"] == ("nodes/HV03",)
-
-
-def test_open_question_lists_all_affected_hardware():
-    plan = example("iscsi-2node-2025")
-    nodes = tuple(
-        dataclasses.replace(
-            node, nics=tuple(dataclasses.replace(nic, certification=None) for nic in node.nics)
-        )
-        for node in plan.nodes
-    )
-    report = check(dataclasses.replace(plan, nodes=nodes))
-
-    (question,) = findings.open_questions(report)
-
-    assert (question.field, len(question.subjects)) == ("NIC: Certification", 8)
-
-
 def test_memory_table_totals_show_usable_remaining_needed_and_free():
     plan = example("article-3nic-iscsi")
 

@@ -7,17 +7,17 @@ import pytest
 from planner.analysis.failures import failure_matrix
 from planner.designer.topic_values import guests
 from planner.documents.cable_sheet import cables
+from planner.documents.chapters.approval import approval
 from planner.documents.chapters.bill_of_materials import materials
 from planner.documents.chapters.decisions import decisions
 from planner.documents.chapters.failure_summary import describe_result, failure_table
-from planner.documents.chapters.key_assumptions import key_assumptions
 from planner.documents.chapters.nodes import network_tables
-from planner.documents.proposal.question_owners import WHO
 from planner.documents.chapters.storage import array_table
 from planner.documents.chapters.storage_sizing import storage_sizing
 from planner.documents.chapters.verdict_reason import verdict_label
 from planner.documents.chapters.vms import vms
 from planner.documents.network_sheets import roce_ports
+from planner.documents.prerequisites.assumed import assumed_statements
 from planner.documents.prerequisites.directory import directory
 from planner.documents.prerequisites.network import network
 from planner.documents.prerequisites.storage import storage
@@ -25,7 +25,7 @@ from planner.documents.vm_sheets import vms_by_name
 from planner.offers.bill_of_materials import bill_of_materials, not_included
 from planner.rules import check
 from planner.sizing import quick_start
-from tests.documents.corpus import for_every_plan, plan_named, texts_of
+from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 from tests.documents.test_opening_chapters import summary_of
 
 TWO_SITES = "design:two_sites"
@@ -102,7 +102,7 @@ def test_omitted_powered_off_vms_are_disclosed():
     plan = replace(wizard_plan(), powered_off_vms=2)
 
     assert "The sizing excludes 2 powered-off VMs" in text_of(vms(plan))
-    assert "two powered-off VMs" in text_of(key_assumptions(plan, *WHO))
+    assert "two powered-off VMs are not included" in text_of(approval(plan, check(plan), ()))
 
 
 def test_standard_licenses_state_how_many_vms_a_node_may_run():
@@ -197,7 +197,7 @@ def test_network_table_names_the_other_networks_that_carry_cluster_traffic():
 
 def test_migrated_vms_are_not_said_to_need_new_addresses():
     def about_network(plan):
-        texts = texts_of(key_assumptions(plan, *WHO))
+        texts = (text for text, _ in assumed_statements(plan))
         return [text for text in texts if "VLAN" in text or "address" in text]
 
     plan = plan_named("answers:2019-sas")
@@ -233,7 +233,7 @@ def test_guest_os_of_a_migrated_vm_is_marked_if_it_is_assumed():
 
 def test_summary_does_not_assume_that_both_controllers_are_active():
     plan = wizard_plan()
-    text = text_of(key_assumptions(plan, *WHO))
+    text = text_of(sheets_of(plan))
 
     assert "SAN01 has two controllers and" in text
 
@@ -260,7 +260,7 @@ def test_certification_of_pool_drives_is_an_assumption_that_does_not_qualify_the
 
     assert not report.is_certification_open
     assert verdict_label(report) == "Supported"
-    assert "pool drives are certified" in text_of(key_assumptions(plan, "vendor"))
+    assert "pool drives are certified" in text_of(sheets_of(plan))
 
 
 def test_switch_with_mixed_server_speeds_needs_a_speed_setting_per_port():

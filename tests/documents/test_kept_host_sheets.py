@@ -65,7 +65,7 @@ def test_only_a_spare_server_is_said_to_be_erased_by_the_build():
 def test_every_team_is_told_to_wait_for_the_hosts_turn():
     plan = standalone()
     (turn,) = host_turns(plan, DATED.dates)
-    network, storage, *others = team_sheets(plan, check(plan), DATED)
+    network, storage, *others = team_sheets(plan, DATED)
 
     for sheet in (network, storage, *others):
         assert sheet.body[0].is_warning
@@ -79,7 +79,7 @@ def test_every_team_is_told_to_wait_for_the_hosts_turn():
 def test_refused_plan_gives_the_teams_its_reason_and_no_work():
     plan = esxi(array_free="3 TB")
 
-    (sheet,) = team_sheets(plan, check(plan), INFO)
+    (sheet,) = team_sheets(plan, INFO)
 
     assert [block.text for block in sheet.body] == [build_obstacle(plan)]
 

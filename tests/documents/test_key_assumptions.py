@@ -1,19 +1,19 @@
-"""Tests that the summary asks to confirm what the sizing and the failure analysis rely on."""
+"""Tests that the teams are asked to check what the design assumes."""
 
 from dataclasses import replace
 
-from planner.documents.chapters.key_assumptions import key_assumptions
-from planner.documents.proposal.question_owners import WHO
+from planner.designer.topics import assumed_topics
+from planner.documents.prerequisites.assumed import assumed_statements
 from planner.schema import Certification
 from planner.sizing import quick_start
-from tests.documents.corpus import plan_named
+from tests.documents.corpus import plan_named, sheets_of
 from tests.documents.test_opening_chapters import TWO_NODES, text_of
 
 SAS = "answers:2019-sas"
 
 
 def assumptions_of(plan):
-    return text_of(key_assumptions(plan, *WHO))
+    return " ".join(text for text, _ in assumed_statements(plan))
 
 
 def test_uncertified_array_is_not_assumed_to_be_certified():
@@ -26,11 +26,12 @@ def test_uncertified_array_is_not_assumed_to_be_certified():
 
 
 def test_controllers_and_vcpu_ratio_are_listed_only_while_they_are_assumed():
-    derived, entered = (assumptions_of(plan_named(name)) for name in (SAS, TWO_NODES))
+    for name, is_assumed in ((SAS, True), (TWO_NODES, False)):
+        plan = plan_named(name)
+        (sheet,) = (each for each in sheets_of(plan) if each.title == "For the storage team")
 
-    for statement in ("SAN01 has two controllers and at least", "A ratio of 4:1"):
-        assert statement in derived
-        assert statement not in entered
+        assert ("SAN01 has two controllers and at least" in text_of(sheet)) is is_assumed
+        assert ("vCPU ratio" in [row.topic.title for row in assumed_topics(plan)]) is is_assumed
 
 
 def test_assumed_vlan_of_the_vms_does_not_hide_their_other_vlans():

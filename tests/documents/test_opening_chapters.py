@@ -14,7 +14,6 @@ from planner.analysis.placement.drain import drain_node
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.documents.chapters.decisions import decisions
 from planner.documents.chapters.failure_summary import failure_table
-from planner.documents.chapters.open_points import open_questions
 from planner.documents.chapters.overview import overview
 from planner.documents.chapters.remediations import remediations
 from planner.documents.chapters.resilience import sized_failures
@@ -161,11 +160,10 @@ def test_existing_cluster_gets_remediations_but_no_decisions_or_assumptions():
     plan = replace(new, scenario="existing_cluster")
     report = check(plan)
 
-    assert "Confirm or correct these assumptions" in html_of(new)
-    assert "Confirm or correct these assumptions" not in html_of(plan)
+    assert "SAN01 has two controllers" in html_of(new)
+    assert "SAN01 has two controllers" not in html_of(plan)
     assert decisions(plan, "2026-12-26") == ()
     assert report.findings[0].rule.remedy in text_of(remediations(plan, report))
-    assert not re.search("[Bb]efore the|ordering", text_of(open_questions(plan, report)))
 
 
 def test_summary_of_a_migration_names_vmware():

@@ -124,18 +124,6 @@ def test_point_to_confirm_is_on_one_list(topic):
     assert sum(topic in item for item in items) == 1
 
 
-def test_open_question_is_on_its_owners_sheet_only():
-    sections = build_plan_document(DEFAULT, INFO).sections
-
-    asking = [
-        e.title
-        for e in sections
-        if "DNS servers" in texts_of(tables_in(e.body).get("Open questions"))
-    ]
-
-    assert asking == ["For the directory team"]
-
-
 def test_owned_hardware_is_not_said_to_be_ordered():
     text = " ".join(texts_of(blocks_of(RISKY)))
 
@@ -152,7 +140,7 @@ def test_owned_hardware_is_not_said_to_be_ordered():
 def test_value_found_on_site_is_a_blank_until_the_plan_has_it(label, field, value, printed):
     def cells(given):
         plan = map_parts(plan_named("example:article-fc"), f"nodes/*/{field}", lambda *_: given)
-        rows = (row for each in values(plan, check(plan)) for row in each.labeled_rows)
+        rows = (row for each in values(plan) for row in each.labeled_rows)
         return {(cell.kind, cell.text) for row in rows for name, cell in row if label in name}
 
     assert (cells(None), cells(value)) == ({("blank", "")}, printed)

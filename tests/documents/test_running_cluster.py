@@ -61,7 +61,7 @@ def test_documentation_marks_assumed_sizes_and_untested_commands():
 
     assert "The figures for the volumes are assumed." in text
     assert text.count("not been run on Windows") == 1
-    assert "To be confirmed on the cluster" in texts_of(annex(TODAY, check(TODAY), INFO))
+    assert {"Assumed values", "Design"} <= set(texts_of(annex(TODAY, check(TODAY), INFO)))
 
 
 def test_recommended_changes_come_without_cabling_instructions():

@@ -9,10 +9,9 @@ from planner.analysis.capacity.memory import memory_with_nodes_down
 from planner.analysis.failures import failure_matrix
 from planner.core.paths import map_parts
 from planner.documents.build_plan import build_plan
-from planner.documents.chapters.assumptions import tables_to_confirm
+from planner.documents.chapters.assumptions import assumed_values
 from planner.documents.chapters.decisions import decisions
 from planner.documents.chapters.failure_summary import failure_table
-from planner.documents.chapters.open_points import open_questions
 from planner.documents.chapters.remediations import remediations
 from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.storage_sizing import storage_sizing
@@ -88,7 +87,7 @@ def test_sizing_without_quorum_states_the_headroom_with_a_node_down():
     assert f"memory headroom would drop to {left} GiB" in text
 
 
-def test_local_disks_are_neither_charged_to_the_volumes_nor_asked_about():
+def test_local_disks_are_not_charged_to_the_volumes():
     plan = plan_named(f"existing_cluster:{TWO_NODES}")
     first, *others = plan.vms
     disks = tuple(replace(disk, volume=None) for disk in first.disks)
@@ -99,7 +98,6 @@ def test_local_disks_are_neither_charged_to_the_volumes_nor_asked_about():
 
     assert "All volumes" not in text
     assert "of virtual disks is stored outside these volumes" in text
-    assert "Volume for" not in text_of(open_questions(plan, report))
     assert "files to cluster storage" in text_of(remediations(plan, report))
 
 
@@ -108,8 +106,8 @@ def test_2008_r2_assumes_no_later_features():
     nodes = tuple(replace(node, secure_boot=False) for node in plan.nodes)
     old = replace(plan, windows_server="2008r2", nodes=nodes)
 
-    assert "Secure Boot, " in text_of(tables_to_confirm(plan))
-    assert not re.search("Secure Boot, |[Ss]tartup priority", text_of(tables_to_confirm(old)))
+    assert "Secure Boot, " in text_of(assumed_values(plan))
+    assert not re.search("Secure Boot, |[Ss]tartup priority", text_of(assumed_values(old)))
 
 
 def test_remediations_are_about_the_cluster():

@@ -6,12 +6,10 @@ import pytest
 
 from planner.analysis.failures import failure_matrix
 from planner.analysis.failures.prerequisites import failure_prerequisites
-from planner.documents.chapters.approval import approval
 from planner.documents.chapters.decisions import decisions
 from planner.documents.chapters.failure_summary import failure_table
 from planner.documents.chapters.recovery import recovery_table
 from planner.documents.chapters.resilience import describe_growth
-from planner.rules import check
 from planner.schema import CapacityPolicy, Directory, Quorum, RecoveryGroup, Witness
 from tests.documents.corpus import NAMES, plan_named
 from tests.documents.test_opening_chapters import TWO_NODES, summary_of, text_of
@@ -84,11 +82,6 @@ def test_recovery_table_separates_objectives_from_estimates_and_totals_a_shared_
 
     assert [row[2].text for row in table.rows] == ["RTO: 1.5 h", "RTO: 8 h"]
     assert "Recovery may take longer than the RTO for A. If the groups share one" in table.note
-
-
-def test_certification_is_due_before_the_order():
-    plan = plan_named(SAS)
-    assert "Certification status" in text_of(approval(plan, check(plan)))
 
 
 def test_failed_array_stops_the_vms_even_if_they_cannot_be_placed():

@@ -10,14 +10,13 @@ from planner.documents.content.blocks import Panels, Table
 from planner.documents.content.document_info import DocumentInfo
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
-from planner.rules import check
 from planner.sizing import quick_start
 from tests.support.purchases import answered, client_hardware
 
 
 def sheet(team, **answers):
     plan = quick_start(answers)
-    sections = team_sheets(plan, check(plan), DocumentInfo(made_on="2026-12-28"))
+    sections = team_sheets(plan, DocumentInfo(made_on="2026-12-28"))
     return next(section.body for section in sections if team in section.title)
 
 

@@ -75,8 +75,9 @@ def test_warning_replaces_the_failure_results():
 
     assert "another node failure may take the volumes offline" in chapters["Summary"][0].text
     assert text.count("the impact of a node failure cannot be determined") == 1
-    for phrase in ("At worst", "All VMs keep running", "open questions", "unless you have conf"):
+    for phrase in ("At worst", "All VMs keep running", "unless you have conf"):
         assert phrase not in text
+    assert text.count("open questions") == 1  # the caption of their table
 
 
 @pytest.mark.parametrize(("more", "refers"), [("", False), ("\nA disk is offline.", True)])

@@ -7,7 +7,7 @@ import pytest
 
 from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import at_least
-from planner.documents.chapters.assumptions import tables_to_confirm
+from planner.documents.chapters.assumptions import assumed_values
 from planner.documents.chapters.resilience import is_redundant
 from planner.sizing import quick_start
 from tests.documents.corpus import (
@@ -147,7 +147,7 @@ def misplaced_terms(plan, document):
 
 
 def misplaced_assumptions(plan):
-    texts = list(texts_of(tables_to_confirm(plan)))
+    texts = list(texts_of(assumed_values(plan)))
     own = users_words(replace(plan, assumed=()))
     return [
         text

@@ -337,7 +337,7 @@ def test_ports_of_a_node_or_link_share_a_row():
     *others, last = plan.nodes
     unknown_hbas = tuple(replace(hba, wwpn=None) for hba in last.hbas)
     plan = replace(plan, nodes=(*others, replace(last, hbas=unknown_hbas)))
-    blocks = (*values(plan, check(plan)), *cabling(plan))
+    blocks = (*values(plan), *cabling(plan))
 
     rows = [[cell.text for cell in row] for block in blocks for row in getattr(block, "rows", ())]
 
@@ -348,7 +348,7 @@ def test_ports_of_a_node_or_link_share_a_row():
 def test_build_does_not_ask_for_the_dns_servers_again():
     plan = default_plan()
 
-    settings = {name.text: value.text for name, value in values(plan, check(plan))[0].rows}
+    settings = {name.text: value.text for name, value in values(plan)[0].rows}
 
     assert "directory team" in settings["DNS servers"]
     assert "directory team" in by_key(plan)["assign-temporary-address"].how
