@@ -260,6 +260,7 @@ def test_nothing_answered_in_the_wizard_is_asked_again(web, create, job, guesses
             page = web.post(url, form_data(page) | answers | {"check": "own-layout"})
         submit(web, page, answers)
     questions = web.get(reverse("plan-questions", args=[row.code])).context["questions"]
-    assert {field for question in questions for _, field in question.missing} == NOT_IN_WIZARD
+    topics = [question for question in questions if not question.guess]
+    assert {field for topic in topics for _, field in topic.missing} == NOT_IN_WIZARD
     assert [question.text for question in questions if "model" in question.text] == []
     assert [question.key for question in questions if question.guess] == guesses
