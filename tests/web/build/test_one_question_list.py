@@ -256,7 +256,7 @@ def test_nothing_answered_in_the_wizard_is_asked_again(web, create, job, guesses
     for step, answers in WIZARD_ANSWERS.items():
         url = reverse("plan-wizard", args=[row.code, step])
         page = web.get(url)
-        if "Confirm this assumed layout" in page.text:
+        if step == "networking":  # Its port layout is confirmed with a button.
             page = web.post(url, form_data(page) | answers | {"check": "own-layout"})
         submit(web, page, answers)
     questions = web.get(reverse("plan-questions", args=[row.code])).context["questions"]
