@@ -91,8 +91,8 @@ def test_incomplete_verdict_links_to_the_missing_answer(web, migration):
     page = open_step(web, migration, "build-plan")
 
     (url,) = page.tree.xpath("//*[@class='lede']//a/@href")
-    assert url == reverse("plan-wizard", args=[migration.code, "networking"])
-    assert [level for level, _ in page.checks].count("Open question") == 1
+    assert web.get(url).url == reverse("plan-wizard", args=[migration.code, "networking"])
+    assert "Open question" not in [level for level, _ in page.checks]
 
 
 def test_viewer_gets_the_first_detail_of_a_step_with_a_form(sign_in, bob, row):

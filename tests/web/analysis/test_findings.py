@@ -16,7 +16,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.web.findings.findings import fold_findings
 from planner.web.findings.fix_buttons import fix_buttons_for
 from planner.web.findings.fix_links import PlanLinks
-from planner.web.findings.question_list import open_questions
+from planner.web.findings.question_list import form_topics
 from tests.support.builders import a_nic, a_node, a_plan, example
 
 pytestmark = pytest.mark.django_db
@@ -102,7 +102,7 @@ def test_every_missing_value_belongs_to_a_topic_of_the_questions_page(name):
     plan = example(name) if name else a_plan(a_node())
     missing = [each for each in rules.check(plan).all_findings if each.level is Level.UNKNOWN]
 
-    topics = open_questions(plan, missing, PlanLinks(plan, uuid4()))
+    topics = form_topics(plan, missing, PlanLinks(plan, uuid4()))
 
     assert keys(each for topic in topics for each in topic.findings) == keys(missing)
 
@@ -110,7 +110,7 @@ def test_every_missing_value_belongs_to_a_topic_of_the_questions_page(name):
 def test_fix_for_an_open_question_is_previewed_and_stays_selected(web, stored):
     row = stored("half-done-2019")
     plan = snapshot(row)
-    topics = open_questions(plan, rules.check(plan).all_findings, PlanLinks(plan, row.code))
+    topics = form_topics(plan, rules.check(plan).all_findings, PlanLinks(plan, row.code))
     topic = next(each for each in topics if fix_buttons_for(each.findings, plan))
     question = web.get(url("plan-questions", row), {"q": topic.slug})
     token = question.context["offers"][0].token
@@ -228,9 +228,8 @@ def test_viewer_cannot_accept_findings(stored, bob, sign_in):
 def test_page_opens_with_the_verdict_and_figures_that_match_the_filter(stored, sign_in, alice):
     page = sign_in(alice).get(url("plan-findings", stored()))
 
-    (findings, _), (now, _), (later, _), _ = page.context["figures"]
+    (findings, _), _ = page.context["figures"]
     counts = dict(page.context["levels"])
-    assert now + later == page.context["open_count"] > 0
     assert findings == sum(counts.values()) > 0
     assert page.text.count('class="badge-verdict"') == 1
     assert page.text.index("cannot be built as planned") < page.text.index('id="findings"')

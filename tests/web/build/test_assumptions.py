@@ -1,4 +1,4 @@
-"""Tests for listing and confirming assumed values (unconfirmed defaults) on the Questions page."""
+"""Tests for listing and keeping suggestions on the Questions page."""
 
 from dataclasses import replace
 
@@ -11,9 +11,11 @@ from planner.designer.reasons import REASONS
 from planner.models import Membership
 from planner.schema import Assumption, Client
 from planner.services.plans.saving import create_plan, save_plan
+from planner.sizing import quick_start
 from planner.web.findings.fix_links import PlanLinks
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import example
+from tests.web.wizard.pages import visit
 
 ASSUMED = (
     Assumption(field="nodes/*/memory_gib", sort="order", reason="Restarts all VMs"),
@@ -45,32 +47,27 @@ def still_assumed(row):
     return {each.field for each in assumed_places(row.document).values()}
 
 
-def test_assumptions_are_grouped_by_who_must_confirm_them(sign_in, alice, row):
-    page = sign_in(alice).get(reverse("plan-questions", args=[row.code]))
+def test_suggestions_are_collapsed_uncounted_and_kept_one_at_a_time(web, row):
+    page = visit(web, reverse("plan-questions", args=[row.code]))
 
-    groups = {each["title"]: len(each["topics"]) for each in page.context["groups"]}
-    assert groups == {
-        "For Contoso to confirm": 1,
-        "To confirm against the hardware quote": 2,
-        "For you to confirm": 1,
-    }
-    assert "Confirm all 4" in page.text
-    assert 'id="assumptions"' in page.text
+    groups = {title: len(topics) for title, topics in page.response.context["groups"].items()}
+    assert groups == {"The client's environment": 1, "Hardware and licenses": 2, "Design": 1}
+    assert page.texts("//h1") == ["No open questions"]
+    assert page.texts("//details[not(@open)][form/@id='assumptions']/summary") == ["Suggestions"]
+    assert page.tree.xpath("//button[@name='confirm']/text()") == ["Keep"] * 4
 
 
-def test_assumptions_list_is_collapsed_while_plan_has_unanswered_questions(
-    sign_in, alice, row, team
-):
-    asking = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
-    decided = create_plan(team=team, plan=replace(row.document, assumed=()), by=alice)
-    web = sign_in(alice)
+def test_button_from_1_5_0_confirms_a_value_that_is_now_a_question(web, team, alice):
+    row = create_plan(team=team, plan=quick_start({}), by=alice)
+    page = visit(web, reverse("plan-questions", args=[row.code]))
+    assert "design-growth" not in page.tree.xpath("//button[@name='confirm']/@value")
+    assert "How much will the VMs grow?" in page.text
+    url = reverse("plan-questions-assumptions", args=[row.code])
 
-    pages = [web.get(reverse("plan-questions", args=[e.code])) for e in (asking, row, decided)]
+    after = web.post(url, {"confirm": "design-growth", "version": 1}, follow=True)
 
-    assert [each.context["question"] is None for each in pages] == [False, True, True]
-    assert '<details class="more assumptions">' in pages[0].text
-    assert '<details class="more assumptions" open>' in pages[1].text
-    assert "to confirm" not in pages[2].text
+    assert "Kept these values: Growth." in after.text
+    assert "How much will the VMs grow?" not in after.text
 
 
 @pytest.mark.parametrize(
@@ -81,7 +78,7 @@ def test_assumptions_list_is_collapsed_while_plan_has_unanswered_questions(
         ("all", set()),
     ],
 )
-def test_assumptions_can_be_confirmed_singly_by_group_or_all_at_once(
+def test_suggestions_are_kept_singly_or_by_the_group_buttons_from_1_5_0(
     confirm, row, alice, button, still
 ):
     before = row.document
@@ -92,9 +89,9 @@ def test_assumptions_can_be_confirmed_singly_by_group_or_all_at_once(
     assert replace(row.document, assumed=before.assumed) == before
     revision = row.revisions.get(number=2)
     assert revision.author == alice
-    assert revision.summary.startswith("Assumptions confirmed: ")
+    assert revision.summary.startswith("Values kept: ")
     assert page.redirect_chain[-1][0].endswith("/questions/#assumptions")
-    assert "confirmed." in page.text
+    assert "Kept these values: " in page.text
 
 
 def test_confirming_assumption_twice_creates_no_second_revision(confirm, row):
@@ -102,7 +99,7 @@ def test_confirming_assumption_twice_creates_no_second_revision(confirm, row):
 
     page = confirm("order-memory", version=2)
 
-    assert "These values are no longer marked as assumptions." in page.text
+    assert "These values have already been kept or changed." in page.text
     row.refresh_from_db()
     assert row.version == 2
 

@@ -68,7 +68,7 @@ def test_manually_entered_model_is_saved_to_all_devices(row, send):
         assert {(nic.model, nic.driver) for nic in node.nics} == {("Intel E810", "1.17")}
         assert node.nics[0].certification.status == "not_certified"
     assert plan.storage.arrays[0].certification is None
-    assert page.context["question"].slug == "storage-system", "the next one"
+    assert page.redirect_chain == [(reverse("plan-questions", args=[row.code]), 302)]
 
 
 @pytest.mark.parametrize(
@@ -89,6 +89,15 @@ def test_invalid_input_shows_field_error_and_stays_in_form(row, send, values, me
     assert page.text.count(message) == 2, "above the form and at the field"
     assert list(values.values())[-1] in page.text
     assert stored(row).nodes[0].model is None
+
+
+def test_saving_one_nic_model_leads_to_the_form_for_the_next(team, alice, send):
+    nics = (a_nic("NIC1", model="E810"), a_nic("NIC2", model="X710"))
+    row = create_plan(team=team, plan=a_plan(a_node("N1", nics=nics)), by=alice)
+
+    page = send(row, "nic", status="certified")
+
+    assert page.context["question"].slug == "nic-2"
 
 
 def test_values_that_differ_between_devices_are_kept_unless_user_enters_new_value(

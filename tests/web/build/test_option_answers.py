@@ -10,9 +10,12 @@ from planner.core.stored_baseline import starts_from
 from planner.designer import planned_changes
 from planner.models import Guest, Project, Question
 from planner.recommendation import recommend
+from planner.rules import check
 from planner.services import client_questions
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
+from planner.web.findings.fix_links import PlanLinks
+from planner.web.findings.question_list import form_topics
 from tests.support.builders import example
 from tests.support.pages import form_data
 from tests.web.wizard.pages import browser_of
@@ -55,7 +58,7 @@ def plans(option):
     return snapshot(option.other_plans.get(is_today=True)), snapshot(option)
 
 
-def open_question(web, option, slug=""):
+def open_question(web, option, slug):
     return web.get(reverse("plan-questions", args=[option.code]), {"q": slug})
 
 
@@ -85,16 +88,15 @@ def work_of(plan):
 )
 def test_answering_every_open_question_plans_no_work(web, team, alice, cluster, change):
     option = create_project(team=team, plan=change(CLUSTERS[cluster]()), by=alice)
-    work = work_of(snapshot(option))
-    page = open_question(web, option)
+    plan = snapshot(option)
+    work = work_of(plan)
 
-    for _, _, questions, _ in page.context["owners"]:
-        for question in questions:
-            page = answer(web, open_question(web, option, question.slug))
-            assert not page.context["form"] or not page.context["form"].errors
-            today, plan = plans(option)
-            assert work_of(plan) == work, question.slug
-            assert starts_from(plan, today)
+    for topic in form_topics(plan, check(plan).all_findings, PlanLinks(plan, option.code)):
+        page = answer(web, open_question(web, option, topic.slug))
+        assert page.redirect_chain, topic.slug
+        today, plan = plans(option)
+        assert work_of(plan) == work, topic.slug
+        assert starts_from(plan, today)
 
     assert today.operations.update_source == plan.operations.update_source == "WSUS"
     assert all(node.serial for node in plan.nodes)
@@ -139,7 +141,7 @@ def test_reviewed_answer_from_a_link_corrects_today(web, alice, option):
     answers = {question.pk: client_questions.Answer(["192.0.2.9"])}
     client_questions.save_answers(link=link, answers=answers, who="Jan", page="/")
 
-    answer(web, open_question(web, option))
+    answer(web, open_question(web, option, f"domain-of-{link.pk}"))
 
     today, _ = plans(option)
     assert today.directory.dns_servers == ("192.0.2.9",)

@@ -54,7 +54,7 @@ def test_assumed_value_shows_its_reason_in_form_field_and_a_marker_in_grid_cell(
     page = web.get(step(row, "storage")).content.decode()
 
     assert 'name="confirm"' not in page
-    assert f'{reverse("plan-questions", args=[row.code])}#assumptions">Review assumptions' in page
+    assert f'{reverse("plan-questions", args=[row.code])}#assumptions">View the reasons' in page
     assert found[place].reason in page
     volumes = web.get(step(row, "storage/volumes")).content.decode()
     assert 'aria-description="Assumed' in tag_of(volumes, "volumes-0-name")

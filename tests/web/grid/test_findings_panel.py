@@ -57,14 +57,15 @@ def acceptance(row, fold, **values):
     return {**data, "reason": "Known.", "by": "Eve", **values}
 
 
-def test_panel_counts_match_listed_findings_and_questions(web, stored):
+def test_panel_counts_findings_but_not_missing_values(web, stored):
     context = panel_of(web, stored(), "platform")
 
     counts = dict(context["counts"])
-    asked = len(context["questions"]) + len(context["more_questions"])
+    assert context["questions"]
+    assert rules.Level.UNKNOWN not in counts
     for level in rules.Level:
         of_level = [f for f in context["folds"] if f.level is level]
-        number = asked if level is rules.Level.UNKNOWN else sum(len(f.findings) for f in of_level)
+        number = sum(len(f.findings) for f in of_level)
         assert counts.get(level, 0) == number
     assert list(counts) == [level for level in rules.Level if level in counts]
 
@@ -95,7 +96,7 @@ def test_questions_due_at_later_project_stage_are_listed_separately_and_name_tha
     page = web.get(step_url(stored(replace(plan, nodes=nodes)), "nodes"))
 
     assert page.context["questions"] == []
-    assert "1 question for later stages</summary>" in page.text
+    assert "Values for later stages</summary>" in page.text
     where = " and ".join(node.name for node in plan.nodes).replace(" and ", ", ")
     assert f'certified?</a> <span class="muted">{where}</span>' in page.text
     assert '<span class="muted">(order)</span>' in page.text

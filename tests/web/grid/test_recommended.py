@@ -1,4 +1,4 @@
-"""Tests for the button that answers a section's open questions with recommended values."""
+"""Tests for the button that fills a section's empty fields with recommended values."""
 
 import re
 
@@ -23,7 +23,7 @@ def test_recommended_values_button_fills_empty_fields_and_keeps_typed_values(web
     url = f"{row.get_absolute_url()}cluster/windows/"
     page = web.get(url)
     offered = re.search(
-        r"<span title=\"[^\"]*\">[0-9]+ open questions have a recommended value",
+        r"<span title=\"[^\"]*\">[0-9]+ empty fields have a recommended value",
         page.content.decode(),
     )
     assert "System drive" in offered[0]

@@ -107,14 +107,6 @@ def test_verdict_ignores_open_questions_that_are_due_only_at_later_project_stage
     assert "question" not in figures(answer)[-1]
 
 
-def test_verdict_and_figures_show_same_question_count(hub):
-    answer = hub(an_example("half-done-2019"))
-
-    count = answer.context["report"].question_count
-    assert f"The plan has {count} open questions, so there is not enough" in answer.text
-    assert figures(answer)[-1].endswith(f", {count} open questions")
-
-
 @pytest.mark.parametrize(
     ("sizes", "nodes", "memory"),
     [
@@ -209,19 +201,7 @@ def test_user_asked_to_review_plan_sees_approving_revision_as_next_step(team, al
     assert next_title(sign_in(bob), row) == "Approve revision 1"
 
 
-def test_next_step_asks_one_certification_question_per_hardware_model(web, team, alice):
-    plan = an_example("iscsi-2node-2025")
-    plan = replace(plan, nodes=tuple(replace(node, certification=None) for node in plan.nodes))
-    row = create_plan(team=team, plan=plan, by=alice)
-    release_plan(row=row, by=alice, status="construction")
-
-    answer = web.get(reverse("plan", args=[row.code]))
-
-    assert answer.context["next"].title == "Answer the open questions, then order the hardware"
-    assert answer.context["next"].url == reverse("plan-questions-hardware", args=[row.code])
-
-
-def test_overview_links_to_recommended_changes_and_assumptions(hub):
+def test_overview_links_to_recommended_changes_and_open_questions(hub):
     answers = Answers(
         client="Contoso",
         windows_server="2022",
@@ -235,8 +215,8 @@ def test_overview_links_to_recommended_changes_and_assumptions(hub):
 
     answer = hub(derive(answers))
 
-    assumptions = f"{reverse('plan-questions', args=[answer.context['row'].code])}#assumptions"
-    for url in (reverse("plan-changes", args=[answer.context["row"].code]), assumptions):
+    for route in ("plan-changes", "plan-questions"):
+        url = reverse(route, args=[answer.context["row"].code])
         assert f'href="{url}"' in answer.text, url
 
 
@@ -488,10 +468,7 @@ def test_frequent_tasks_are_a_few_clicks_from_the_overview(web, team, alice):
     assert 'name="networks-0-vlan"' in web.get(networks).text
     assert "Restore SW-LAN-A" in web.get(follow(failures, "<title>Fail SW-LAN-A")).text
     assert 'name="nodes-0-serial"' in web.get(servers).text
-    assert (
-        "Create question link"
-        in web.get(follow(questions, "(?:Send link|Ask someone else|Add a custom question)")).text
-    )
+    assert "Create question link" in web.get(follow(questions, "Ask the client")).text
 
 
 @pytest.mark.parametrize(
@@ -501,9 +478,7 @@ def test_frequent_tasks_are_a_few_clicks_from_the_overview(web, team, alice):
         (True, "Answer the questions that were due before the order"),
     ],
 )
-def test_next_step_counts_as_other_pages_do_and_names_what_is_left(
-    web, team, alice, is_ordered, title
-):
+def test_next_step_leads_to_the_questions_for_the_order(web, team, alice, is_ordered, title):
     plan = quick_start({"client": "Birch Dental"})
     processor = replace(plan.nodes[0].processor, vendor="intel", model="Xeon Gold 6526Y")
     nodes = (replace(each, vendor="Dell", model="R760", processor=processor) for each in plan.nodes)
@@ -514,14 +489,8 @@ def test_next_step_counts_as_other_pages_do_and_names_what_is_left(
 
     step = web.get(reverse("plan", args=[row.code])).context["next"]
 
-    listed = web.get(step.url).context["open_count"]
-    findings = web.get(reverse("plan-findings", args=[row.code]))
-    assert findings.context["open_count"] == listed
-    assert step.title == title
-    assert step.text.endswith(
-        f"Of the {listed} open questions, 4 are due by the order stage. Still missing: server "
-        "certification, NIC model, NIC certification and array certification."
-    )
+    assert (step.title, step.url) == (title, reverse("plan-questions", args=[row.code]))
+    assert step.text.endswith("Some answers are needed before the order.")
 
 
 def test_design_with_risks_leads_to_the_recommended_changes(hub):

@@ -146,10 +146,7 @@ def test_project_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_o
     assert state(web, row) == to_order
     assert to_order[2] in web.get(url, follow=True).text
     findings = web.get(reverse("plan-findings", args=[row.code]))
-    assert "questions for the order stage</a> are due now" in findings.text
-    assert (
-        findings.context["figures"][1][0] == findings.context["report"].questions_by_stage["order"]
-    )
+    assert "questions for the order are due now" in findings.text
     page = web.get(reverse("plan", args=[row.code]))
     assert "Karen Alder (CFO) accepted proposal version 1" in page.text
     dates = released_calendar(row)

@@ -1,6 +1,5 @@
 """Tests for the Send page: requesting and giving approval, and releasing or withdrawing a plan."""
 
-import re
 from dataclasses import replace
 from datetime import date
 
@@ -10,7 +9,6 @@ from django.utils.html import strip_tags
 
 from planner import plan_json
 from planner.models import Event, Guest, Membership, Review, User
-from planner.rules import check
 from planner.services import approval, releases
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan, save_plan
@@ -185,31 +183,19 @@ def test_construction_release_with_open_questions_needs_confirmation(team, alice
     proposal = replace(plan, nodes=nodes)
     row, web = create_plan(team=team, plan=proposal, by=alice), sign_in(alice)
     address = page(row, "documents-release", 1)
-    asked = check(proposal, stage="build").question_count
-    assert asked > 0
 
     first = web.get(address).text
-    assert f"For implementation ({asked} open question" in first
+    assert "For implementation (needs answers)" in first
     assert "For approval</option>" in first
     assert "Publish with open items" not in first
     told = web.post(address, {"status": "construction"}).text
     assert not row.releases.exists()
-    questions = page(row, "questions")
-    assert re.search(rf'<a href="{re.escape(questions)}">{asked} questions? ha', told)
+    assert f'href="{page(row, "questions")}#question-server"' in told
     assert "Resolve the open items first, or confirm that you want to publish anyway." in told
 
     web.post(address, {"status": "approval"})
     web.post(address, {"status": "construction", "confirmed": "on"})
     assert [each.status for each in row.releases.all()] == ["construction", "approval"]
-
-
-def test_reviewer_sees_count_of_open_build_questions(team, alice, carol, sign_in):
-    plan = plan_json.loads((EXAMPLES / "iscsi-2node-2025.json").read_bytes())
-    nodes = tuple(replace(node, certification=None) for node in plan.nodes)
-    row = create_plan(team=team, plan=replace(plan, nodes=nodes), by=alice)
-    approval.request_review(row=row, by=alice, reviewers=[carol])
-
-    assert "1 question needs to be answered</a>" in sign_in(carol).get(page(row)).text
 
 
 def test_verification_page_says_release_was_withdrawn_but_does_not_show_the_reason(

@@ -1,4 +1,4 @@
-"""A share link shows prices only if somebody selected them under Content."""
+"""A share link shows prices and open questions only if somebody selected them under Content."""
 
 from itertools import product
 
@@ -13,6 +13,7 @@ from planner.services.releases import release_plan
 from planner.services.sharing import link_token
 from planner.sizing import quick_start
 from tests.support.released_proposals import release_offer
+from tests.web.wizard.pages import visit
 
 SERVER_PRICE = "12,345.50"
 
@@ -83,3 +84,22 @@ def test_version_of_other_content_gets_a_message(web, row, publish, shows, shown
     assert form.has_error("shown", "other_content")
     assert form["label"].value() == "Contractor"
     assert not ShareLink.objects.exists()
+
+
+def test_overview_has_the_table_of_open_questions_only_with_the_findings(web, row):
+    def share(shows):
+        submit(web, open_form(web, row), shows=shows)
+        return visit(Client(), f"/s/{link_token(ShareLink.objects.get(shows=shows))}/")
+
+    own_page = visit(web, reverse("plan-questions", args=[row.code]))
+    questions = own_page.texts("//*[@id='open-questions']//li//p[1]")
+    rows = "//*[@aria-label='Open questions']//tbody/tr"
+
+    page = share("all")
+
+    assert "9 open questions" in page.texts("//h3")
+    numbered = [f"{number}. {text}" for number, text in enumerate(questions, 1)]
+    assert page.texts(f"{rows}/th") == numbered
+    assert page.texts(f"{rows}/td[1]") == own_page.texts("//*[@id='open-questions']//li//p[2]")
+    assert page.texts(f"{rows}/td[2]") == ["Proposal"] * 2 + ["Order"] * 3 + ["Build"] * 4
+    assert share("design").texts(rows) == []

@@ -27,10 +27,10 @@ def test_listed_rules_exist():
 def test_assessment_leads_to_the_layout_until_it_is_confirmed(web, store, cards):
     row = store(running_cluster(cards=cards, ports=None))
     page = open_step(web, row, LAST.slug)
-    link = "//a[@aria-describedby='guess-port-layout']/@href"
+    link = "//a[@aria-describedby='question-guess-port-layout']/@href"
     (url,) = page.tree.xpath(link)
 
-    Page(web, web.get(url)).submit("Confirm this assumed layout").apply()
+    Page(web, web.get(url, follow=True)).submit("Confirm this assumed layout").apply()
 
     assert not open_step(web, row, LAST.slug).tree.xpath(link)
 

@@ -1,14 +1,18 @@
-"""The last step asks the open guesses, and saves the answers in Today."""
+"""The last step and the Questions page ask the open guesses, and save the answers in Today."""
 
 import pytest
 from django.urls import reverse
 
-from planner.models import Guest
+from planner.change_plan.guesses import open_guesses
+from planner.core.stored_baseline import starts_from
+from planner.models import Guest, Project
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
 from tests.change_plan.test_guesses import cluster
-from tests.web.wizard.pages import Page, browser_of, open_step
+from tests.support.pages import form_data
+from tests.support.running import running_cluster
+from tests.web.wizard.pages import Page, browser_of, open_step, visit
 from tests.web.wizard.test_running_cluster import last_step, post_changes
 
 QUESTION = "Does a domain controller run outside the cluster?"
@@ -24,8 +28,18 @@ def option(web, today):
     return post_changes(web, today, planned="upgrade-windows").row
 
 
+def question_list(page):
+    return visit(page.client, reverse("plan-questions", args=[page.row.code]))
+
+
+def guesses_on(page):
+    ids = page.tree.xpath("//p/@id[starts-with(., 'question-guess-')]")
+    return {name.removeprefix("question-guess-") for name in ids}
+
+
 def asked(page):
-    return [name.removeprefix("guess-") for name in page.tree.xpath("//*[@id='guesses']//p/@id")]
+    """Return the guesses on the last step, together with those behind Show all."""
+    return guesses_on(page) | guesses_on(question_list(page))
 
 
 @pytest.mark.parametrize("answer", ["no", "yes"])
@@ -34,7 +48,7 @@ def test_answer_settles_the_guess_and_updates_the_advice(web, today, answer):
 
     page = post_changes(web, today, **{answer: "domain-controller"})
 
-    assert set(before) - set(asked(page)) == {"domain-controller"}
+    assert before - asked(page) == {"domain-controller"}
     assert ("Run a domain controller outside" in page.text) == (answer == "no")
 
 
@@ -44,14 +58,46 @@ def test_answer_settles_the_guess_and_updates_the_advice(web, today, answer):
 )
 def test_answer_in_an_option_corrects_today_and_plans_no_work(web, today, option, answer):
     before = last_step(web, option)
-    (version,) = before.tree.xpath("//*[@id='guesses']/input[@name='version']/@value")
+    asked_before = asked(before)
+    (version,) = before.tree.xpath("//*[@id='open-questions']/input[@name='version']/@value")
 
     page = post_changes(web, option, version=version, **answer)
 
     today.refresh_from_db()
     assert (page.row, today.version) == (option, int(version) + 1)
-    assert set(asked(before)) - set(asked(page)) == set(answer.values())
+    assert asked_before - asked(page) == set(answer.values())
     assert page.texts("//*[@id='tasks']//b") == before.texts("//*[@id='tasks']//b")
+
+
+@pytest.mark.parametrize("answer", ["no", "yes"])
+def test_accepted_option_receives_its_own_yes_or_no(web, today, option, answer):
+    Project.objects.filter(pk=option.project_id).update(accepted=option)
+    before = visit(web, reverse("plan-questions", args=[option.code]))
+    form = before.tree.get_element_by_id("open-questions")
+    assert "domain-controller" in form.xpath(".//button[@name=$name]/@value", name=answer)
+    data = dict(form.form_values()) | {answer: "domain-controller"}
+
+    page = Page(web, web.post(form.action, data, follow=True))
+
+    today.refresh_from_db()
+    assert page.path == before.path
+    assert guesses_on(before) - guesses_on(page) == {"domain-controller"}
+    for row in (today, page.row):
+        assert snapshot(row).directory.controller_outside is (answer == "yes")
+    assert starts_from(snapshot(page.row), snapshot(today))
+
+
+def test_accepted_option_does_not_replace_an_answer_that_today_has(web, today, option):
+    Project.objects.filter(pk=option.project_id).update(accepted=option)
+    today.refresh_from_db()
+    today = post_changes(web, today, no="domain-controller").row
+
+    page = post_changes(web, option, version=today.version, yes="domain-controller")
+
+    today.refresh_from_db()
+    assert "Today already has this answer. Update this option from Today." in page.text
+    assert snapshot(today).directory.controller_outside is False
+    assert page.row.version == option.version
 
 
 @pytest.mark.parametrize("data", [{"yes": "other"}, {"yes": "volumes"}, {"no": "clustered"}])
@@ -81,13 +127,25 @@ def test_guest_of_an_option_cannot_answer_for_today(today, option, django_user_m
     today.refresh_from_db()
     assert today.version == version
     assert "clustered" in asked(page)
-    assert not page.tree.xpath("//*[@id='guesses']//*[self::a or self::button]")
+    controls = "//li[div/p[starts-with(@id, 'question-guess-')]]//*[self::a or self::button]"
+    assert page.tree.xpath(controls) == question_list(page).tree.xpath(controls) == []
 
 
 def test_link_for_the_client_starts_with_the_questions(web, today):
     page = last_step(web, today).follow("Ask the client")
 
-    assert QUESTION in page.texts("//textarea[@name='own']")[0]
+    assert QUESTION in page.text
+    assert "text-guess-domain-controller" in form_data(page.response, "asking")["picked"]
+
+
+def test_client_can_be_asked_about_the_guesses_behind_the_advice(web, store):
+    page = last_step(web, store(running_cluster()))
+
+    form = page.follow("Ask the client")
+
+    questions = page.texts("//*[@id='open-questions']/ul//p[@id]")
+    assert questions
+    assert [question for question in questions if question not in form.text] == []
 
 
 def test_review_and_send_lists_the_guesses(web, alice, today, option):
@@ -96,7 +154,9 @@ def test_review_and_send_lists_the_guesses(web, alice, today, option):
     page = Page(web, web.get(reverse("plan-proposal-send", args=[option.code]), follow=True))
 
     listed = page.texts("//*[@id='conditions']/following-sibling::ul[1]/li")
-    assert len(listed) == len(asked(page.follow("answer the questions"))) > 0
+    keys = {guess.fact.key for guess in open_guesses(snapshot(option))}
+    assert len(listed) == len(keys) > 0
+    assert keys <= guesses_on(page.follow("answer the questions"))
 
 
 def test_host_of_the_witness_share_is_open_until_the_storage_step_answers_it(web, today):

@@ -84,7 +84,11 @@ def test_step_that_was_left_with_guessed_hardware_has_questions():
     plan = quick_start({"owned": "servers"})
 
     assert marks(plan, FIRST) == {}
-    assert marks(plan, LAST) == {"nodes": ("unknown", 1), "networking": ("unknown", 2)}
+    stops = navigation(LAST, check(plan, stage="proposal"), ())["stops"]
+    assert [(stop.step.slug, stop.level, stop.note) for stop in stops if stop.level] == [
+        ("nodes", "unknown", "Needs answers"),
+        ("networking", "unknown", "Needs answers"),
+    ]
 
 
 def test_live_update_marks_another_step(web, store):

@@ -152,5 +152,6 @@ def test_missing_site_links_are_asked_for_with_a_link_to_their_grid(web, store):
 
     page = visit(web, reverse("plan-changes", args=[row.code]))
 
-    assert "Which links connect the sites?" in page.text
-    assert "Add site link" in page.follow("Enter the answer").text
+    answer = "//li[contains(., 'site links')]/*[@class='question-answers']/a/@href"
+    (url,) = page.follow("Show all").tree.xpath(answer)
+    assert "Add site link" in visit(web, url).follow("Site links").text

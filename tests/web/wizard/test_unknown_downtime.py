@@ -1,8 +1,9 @@
-"""The change plan names the values that an unknown downtime lacks, and links to them."""
+"""The open questions include the values that an unknown downtime lacks, and link to them."""
 
 from dataclasses import replace
 
 import pytest
+from django.urls import reverse
 
 from planner.change_plan import change_plan
 from planner.core.known_hardware.processors import processor_vendor
@@ -12,9 +13,7 @@ from planner.models import Guest
 from planner.services.plans.today import create_project
 from tests.change_plan.test_cleared_values import with_moved_array_cable, with_unlike_node
 from tests.change_plan.test_tasks import more_memory, sound, today_with
-from tests.web.wizard.pages import browser_of, open_step
-
-LINKS = "//*[@id='missing-values']//a/@href"
+from tests.web.wizard.pages import browser_of, visit
 
 
 @pytest.mark.parametrize(
@@ -79,18 +78,30 @@ def option(team, alice):
     return create_project(team=team, plan=plan, by=alice)
 
 
-def test_each_value_links_to_the_plan_that_lacks_it(web, option):
-    in_option, in_today = open_step(web, option, "build-plan").tree.xpath(LINKS)
+def answer_urls(web, option):
+    """Return where Answer leads for each value that the downtime lacks, by the value's field."""
+    page = visit(web, reverse("plan-questions", args=[option.code]))
+    needed = set(change_plan(option.document).missing_values)
+    urls = {}
+    for question in page.response.context["questions"]:
+        for field in {field for _, field in needed.intersection(question.missing)}:
+            urls[field] = web.get(page.path, {"answer": question.key}).url
+    return urls
 
-    assert str(option.project.first_plan.code) in in_today
+
+def test_each_value_links_to_the_plan_that_lacks_it(web, option):
+    urls = answer_urls(web, option)
+    in_option, in_today = urls["mode"], urls["processor/model"]
+
     assert str(option.code) in in_option
-    for link in (in_today, in_option):
-        assert f'id="{link.partition("#")[2]}"' in web.get(link).text
+    assert "mode" in {value.field for value in web.get(in_option).context["question"].values}
+    assert str(option.project.first_plan.code) in in_today
+    assert f'id="{in_today.partition("#")[2]}"' in web.get(in_today).text
 
 
 def test_guest_of_the_option_gets_no_link_to_today(option, mallory):
     Guest.objects.create(plan=option, user=mallory, role="editor")
 
-    (link,) = open_step(browser_of(mallory), option, "build-plan").tree.xpath(LINKS)
+    urls = answer_urls(browser_of(mallory), option)
 
-    assert str(option.code) in link
+    assert {url.split("/")[2] for url in urls.values()} == {str(option.code)}

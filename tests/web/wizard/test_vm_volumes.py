@@ -24,8 +24,9 @@ def option(team, alice):
 
 
 def open_form(web, option):
-    (url,) = last_step(web, option).tree.xpath("//a[@aria-describedby='guess-vm-volumes']/@href")
-    return web.get(url)
+    page = last_step(web, option).follow("Show all")
+    (url,) = page.tree.xpath("//a[@aria-describedby='question-guess-vm-volumes']/@href")
+    return web.get(url, follow=True)
 
 
 def answer(web, page, placement):

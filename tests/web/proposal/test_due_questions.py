@@ -1,0 +1,72 @@
+"""The Publish, Send and Order pages name the open questions that are due."""
+
+import pytest
+from django.urls import reverse
+
+from planner.services.approval import request_review
+from planner.services.plans.saving import create_plan
+from planner.services.projects.stages import enter_stage
+from planner.sizing import quick_start
+from tests.support.projects import accept, reloaded
+from tests.support.released_proposals import release_offer
+from tests.web.wizard.pages import browser_of, visit
+
+FOR_PROPOSAL = [
+    "Which VMs will the cluster run?",
+    "How much will the VMs grow?",
+    "Does a domain controller run outside the cluster?",
+]
+FOR_ORDER = [
+    *FOR_PROPOSAL,
+    "What is the server model?",
+    "What are the NIC models?",
+    "What is the storage array's model?",
+]
+FOR_BUILD = [
+    *FOR_ORDER,
+    "What are the domain's name and DNS servers?",
+    "What are the cluster's VLANs, subnets and IP addresses?",
+    "How is Windows configured on the servers?",
+    "How do you maintain your servers?",
+]
+LINKS = "//*[@id='due-questions']//a"
+
+
+@pytest.fixture
+def row(team, alice):
+    return create_plan(team=team, plan=quick_start({}), by=alice)
+
+
+def due_on(web, row, route):
+    return visit(web, reverse(route, args=[row.code])).texts(LINKS)
+
+
+def test_publish_links_to_the_questions_for_the_selected_purpose(web, row):
+    url = reverse("plan-documents-release", args=[row.code, 1])
+
+    for_approval, for_build = visit(web, url), visit(web, url, purpose="construction")
+
+    assert for_approval.texts(LINKS) == FOR_PROPOSAL
+    assert for_build.texts(LINKS) == FOR_BUILD
+    questions = for_build.follow(FOR_BUILD[0])
+    anchors = [link.partition("#")[2] for link in for_build.tree.xpath(f"{LINKS}/@href")]
+    assert [questions.tree.get_element_by_id(anchor).text for anchor in anchors] == FOR_BUILD
+
+
+def test_reviewer_sees_the_due_questions_on_send(row, alice, bob):
+    request_review(row=row, by=bob, reviewers=[alice])
+
+    assert due_on(browser_of(alice), row, "plan-proposal-send") == FOR_PROPOSAL
+
+
+def test_send_and_order_follow_the_stage_of_the_project(web, row, alice):
+    release = release_offer({"A": row}, {"A": row.document}, alice)
+    assert due_on(web, row, "plan-proposal-send") == FOR_PROPOSAL
+
+    release.refresh_from_db()
+    accept(release, alice, "A")
+    assert due_on(web, row, "plan-proposal") == FOR_ORDER
+    assert due_on(web, row, "plan-proposal-send") == FOR_BUILD
+
+    enter_stage(row=reloaded(row), stage="ordered", by=alice)
+    assert due_on(web, row, "plan-proposal") == []
