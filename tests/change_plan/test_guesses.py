@@ -76,7 +76,8 @@ def test_documents_and_json_have_the_same_list_before_the_signature():
 
     assert len(statements) > 3
     assert re.search(in_order, plain(documents.text_of(today, "summary")))
-    assert re.search(f"{in_order}.*Signature", plain(documents.text_of(plan, "summary")))
+    rows = ".*".join(re.escape(plain(guess.fact.question)) for guess in open_guesses(plan))
+    assert re.search(f"{rows}.*Signature", plain(documents.text_of(plan, "summary")))
     assert re.search(in_order, plain(proposals.text_of(*terms)))
     for result in (recommendation, clusterwright.changes(plan)):
         listed = [item for item in result.as_json()["assumptions"] if "question" in item]

@@ -150,7 +150,7 @@ def test_cover_warns_when_windows_support_has_ended():
 
     assert text == (
         "The cluster can be built as planned, but Microsoft support for Windows Server 2012 has "
-        "ended."
+        "ended. The plan still has open questions."
     )
 
 
@@ -224,7 +224,7 @@ def test_release_mentions_open_questions_on_cover_and_in_footer():
     document = build_plan(plan, report, replace(ISSUED, stage="handover"))
 
     assert document.cover.text.endswith("The plan still has open questions.")
-    assert "For construction, with open questions" in document.footer
+    assert "for construction, with open questions" in document.footer
 
 
 def test_annex_shows_a_storage_failure_on_the_cluster_drawing():
