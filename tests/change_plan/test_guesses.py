@@ -76,8 +76,10 @@ def test_documents_and_json_have_the_same_list_before_the_signature():
 
     assert len(statements) > 3
     assert re.search(in_order, plain(documents.text_of(today, "summary")))
-    rows = ".*".join(re.escape(plain(guess.fact.question)) for guess in open_guesses(plan))
-    assert re.search(f"{rows}.*Signature", plain(documents.text_of(plan, "summary")))
+    above, _ = plain(documents.text_of(plan, "summary")).split("Signature")
+    for guess in open_guesses(plan):  # The table of open questions sorts them by urgency.
+        assert plain(guess.fact.question) in above
+        assert plain(guess.fact.otherwise or guess.statement) in above
     assert re.search(in_order, plain(proposals.text_of(*terms)))
     for result in (recommendation, clusterwright.changes(plan)):
         listed = [item for item in result.as_json()["assumptions"] if "question" in item]
