@@ -81,6 +81,8 @@ def like_subjects(plan: Plan, subject: str, field: str) -> tuple[str, ...]:
     components, but the value that the user enters applies to all of them.
     """
     identical = _parts_like(plan).get(subject, {})
+    if field == "update_level" and len(plan.node_versions) == 1:  # The model does not matter.
+        identical = {path("nodes", node.name): node for node in plan.nodes}
     others = (
         other for other, part in identical.items() if other != subject and _lacks_value(part, field)
     )

@@ -75,7 +75,8 @@ def approval_page(plan: Plan, report: Report, info: DocumentInfo) -> tuple[Block
     if checks and height_mm(checks) > free_mm:
         checks = (_statements_only(change),)
     drawings = fitted_drawings(states, free_mm - height_mm(checks))
-    return (*opening, *drawings, tasks, *checks, *closing, *questions, *signature)
+    heading = (Text("Approval", "heading"),) if questions else ()  # The page may break before it.
+    return (*opening, *drawings, tasks, *checks, *closing, *heading, *questions, *signature)
 
 
 def _statements_only(change: ChangePlan) -> Text:

@@ -6,10 +6,13 @@ from planner.change_plan.guesses import Fact
 from planner.core.paths import field_path, find_part, find_value, names_in, path
 from planner.core.plan import Plan
 from planner.core.structure import UNSET
+from planner.designer.running_cluster import is_description
+from planner.documents.open_questions import OpenQuestion
 from planner.models import Action, Plan as PlanRow, User
 from planner.services.plans.today import is_outdated, today_of
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.plan_access import OpenedPlan
+from planner.web.wizard.switch_form import SwitchForm
 
 
 def row_for_answers(opened: OpenedPlan, user: User) -> PlanRow | None:
@@ -24,15 +27,27 @@ def guess_url(opened: OpenedPlan, user: User, fact: Fact) -> str:
     row = row_for_answers(opened, user)
     if row is None:
         return ""
-    places = fact.open_places(row.document)
-    if not places and is_outdated(opened.row, row):  # Today already has the answer.
+    if is_outdated(opened.row, row):  # Today may already have the answer.
         return reverse("plan-today", args=[opened.row.code])
     if fact.step:
         return reverse("plan-wizard", args=[row.code, fact.step])
     if fact.key == "vm-volumes":
         return reverse("plan-vm-volumes", args=[opened.row.code])
+    places = fact.open_places(row.document)
     *subject, field = places[0] if places else names_in(fact.paths[0])
     return PlanLinks(row.document, row.code).url_of(path(*subject), field)
+
+
+def url_instead_of_form(opened: OpenedPlan, user: User, question: OpenQuestion) -> str:
+    """Return the place for a question about switches or servers that the plan lacks, or ""."""
+    plan = opened.plan
+    if question.key in ("ports", "fabric") and is_description(plan) and SwitchForm(plan).ports:
+        return reverse("plan-wizard-result", args=[opened.row.code], fragment="switch-questions")
+    for subject, field in question.missing:
+        is_retired = plan.is_change and subject and find_part(plan, subject) is None
+        if is_retired:
+            return value_url(opened, user, subject, field)
+    return ""
 
 
 def value_url(opened: OpenedPlan, user: User, subject: str, field: str) -> str:

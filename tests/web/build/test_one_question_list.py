@@ -93,13 +93,13 @@ def test_choosing_the_assumed_value_in_the_wizard_answers_it(web, create, step, 
 
 
 FORM_ANSWERS = {  # by label
-    "Vendor": "Fabrikam",
-    "Model": "F200",
+    "Vendor": "Dell",
+    "Model": "PowerEdge R650",  # For an unlisted server, the sockets would be a further question.
     "Driver": "3.1",
     "Firmware": "2.4",
     "Firmware (BIOS or UEFI)": "1.9",
     "Processor vendor": "intel",
-    "Processor model": "Xeon Silver 4314",
+    "Processor model": "Xeon Silver 4310",
     "Certification": "certified",
     "Update level": "2026-11",
     "Update source": "WSUS",
