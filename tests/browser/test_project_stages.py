@@ -157,12 +157,17 @@ def test_project_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     expect_step(page, "Waiting on the vendor", "Ordered", delivery)
     navigate(page, "Checks")
     navigate(page, "Open questions")
-    hand.press("Send link to On site")
+    page.get_by_text("Hardware details", exact=True).click()
+    with page.expect_navigation():
+        page.get_by_role("link", name="serial").click()
+    hand.press("Ask someone else")
+    hand.enter({"Recipient": "On site"})
     hand.press("Create question link")
     phone.goto(page.get_by_role("textbox", name="Link URL").input_value())
     read_labels(phone)
     expect_step(page, "Action required", "Ordered", "Review 3 answers to your questions")
     hand.press("Review answers")
+    hand.press("Review")
     hand.press("Save and continue")
     expect_step(page, "Waiting on the vendor", "Ordered", delivery)
 

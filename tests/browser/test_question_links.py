@@ -24,7 +24,8 @@ def test_client_answers_entered_on_phone_are_applied_to_plan(scripted, browser, 
 
     page.goto(f"/plans/{row.code}/questions/")
     assert violations(page) == []
-    page.get_by_role("link", name="Send link to Network team").click()
+    page.get_by_role("link", name="Ask the client").click()
+    page.get_by_label("Recipient").fill("Network team")
     page.get_by_label("Custom questions").fill("Who cables the racks?")
     assert violations(page) == []
     page.get_by_role("button", name="Create question link").click()
@@ -34,6 +35,7 @@ def test_client_answers_entered_on_phone_are_applied_to_plan(scripted, browser, 
     admin = phone.new_page()
     admin.goto(address)
     assert admin.evaluate("document.documentElement.scrollWidth") == 390
+    admin.get_by_role("link", name="How are these networks configured?").click()
     vlan = admin.get_by_role("group", name="VLAN").get_by_label("Management")
     vlan.fill("4095")
     admin.get_by_label("Your name").fill("Jan")
@@ -49,8 +51,10 @@ def test_client_answers_entered_on_phone_are_applied_to_plan(scripted, browser, 
 
     page.goto(f"/plans/{row.code}/questions/")
     assert violations(page) == []
+    press(page, page.get_by_role("link", name="Review", exact=True).first)
+    assert violations(page) == []
     for _ in range(2):
-        page.get_by_text("answered by Network team, Jan").wait_for()
+        page.get_by_text("Answered by Network team, Jan").wait_for()
         press(page, page.get_by_role("button", name="Save and continue"))
 
     row.refresh_from_db()

@@ -80,6 +80,7 @@ def ask(page, stranger, row):
     press(stranger, stranger.get_by_role("button", name="Save and continue"))
     assert snapshot(row).networks[1].vlan is None
     page.goto(reverse("plan-questions", args=[row.code]))
+    press(page, page.get_by_role("link", name="Review", exact=True))
     press(page, page.get_by_role("button", name="Save and continue"))
     assert snapshot(row).networks[1].vlan == 30
 

@@ -95,14 +95,14 @@ def test_wizard_can_be_completed_by_keyboard(page, alice, team):
     }
     for step in WITH_QUESTIONS[1:]:
         if name := radio_by_step.get(step.slug):
-            tab_to(page, page.locator(f"[name={name}]:checked"))
+            tab_to(page, page.locator(f"[name={name}]"))
             page.keyboard.press("ArrowRight")
         tab_to(page, next_button(page))
         press_enter(page)
     tab_to(page, download_button(page))
 
     plan = snapshot(PlanRow.objects.get())
-    assert (plan.client.name, plan.capacity.growth_percent_per_year) == ("Contoso", 20)
+    assert (plan.client.name, plan.capacity.growth_percent_per_year) == ("Contoso", 5)
     assert (len(plan.nodes), plan.storage.type) == (4, "fibre_channel")
     assert (answers_of(plan).switches, answers_of(plan).domain_controllers) == (1, "inside")
     assert plan.nodes[0].certification.status == "certified"
