@@ -4,10 +4,13 @@ import pypdfium2
 import pytest
 
 import clusterwright
+from planner.core.assumptions import confirm
+from planner.core.paths import path
 from planner.documents.change_chapters.team_sheets import team_sheets as change_sheets
 from planner.documents.chapters.prerequisites import team_sheets
 from planner.documents.content.blocks import Panels, Table
 from planner.documents.content.document_info import DocumentInfo
+from planner.documents.open_questions.placeholders import ADDRESSES
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
 from planner.sizing import quick_start
@@ -75,7 +78,10 @@ def test_sheets_of_a_change_have_the_values_of_the_order_list():
 
 
 def test_each_sheet_of_the_default_plan_fits_on_us_letter():
-    pdf = clusterwright.pdf(quick_start({}), paper="letter", part="preparation")
+    """A sheet that still warns of placeholders may be longer, since it is to be printed again."""
+    plan = quick_start({"domain": "ad.fabrikam.com"})
+    plan = confirm(plan, {path(*names) for names in ADDRESSES.open_places(plan)})
+    pdf = clusterwright.pdf(plan, paper="letter", part="preparation")
 
     with pypdfium2.PdfDocument(pdf) as document:
         assert len(document) == 1 + 4  # with the cover

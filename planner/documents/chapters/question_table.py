@@ -50,7 +50,7 @@ def with_placeholder_warning(
     if not (sections and statements):
         return sections
     noun = "question" if len(statements) == 1 else "questions"
-    title = f"Answer open {noun} {and_list(statements)}, and print this part again"
-    warning = Callout(title, " ".join(statements.values()), is_warning=True)
+    remedy = f"Answer open {noun} {and_list(statements)}, and print this part again."
+    warning = Callout("", " ".join((*statements.values(), remedy)), is_warning=True)
     first, *others = sections
     return [replace(first, body=(warning, *first.body)), *others]
