@@ -24,7 +24,7 @@ def assumed_statements(plan: Plan) -> list[Statement]:
 def _guests(plan: Plan) -> Iterator[Statement]:
     assumed_paths = assumed_places(plan)
     guests = [vm for vm in plan.vms if path("vms", vm.name, "guest_os") in assumed_paths]
-    if guests:
+    if guests and plan.is_migration:  # The checklist names the systems of new VMs anyway.
         subject = "The VMs" if len(guests) == len(plan.vms) else "VMs with no known guest OS"
         systems = dict.fromkeys(vm.guest_os or "" for vm in guests)
         general_phrase = "the operating systems listed in this plan"
