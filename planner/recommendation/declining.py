@@ -57,7 +57,12 @@ def describe_declined(
     ]
     remaining = [final.faults[fault] for fault in faults if fault in final.faults]
     sentences = [f"The next best choice is to {and_list(substitutes)}."] if substitutes else []
-    if remaining:
+    if remaining and declined.key == "domain-controller":
+        sentences.append(
+            "The alternative is a domain controller in an unclustered VM on a node's local disk, "
+            "if that node has the space. It starts without the cluster, but it is not in this plan."
+        )
+    elif remaining:
         sentences.append("A problem remains." if substitutes else "We found no alternative.")
         sentences += [remaining[0].message, remaining[0].rule.why]
         if declined.key == "ports" and declined.objection:
