@@ -1,6 +1,7 @@
 """The label and the sentences that explain a verdict in documents, on pages and in terminals."""
 
 from collections import Counter
+from collections.abc import Iterable
 
 from planner.core.formatting import VERDICT_WORDS, and_list, pluralize
 from planner.core.labels import version_name
@@ -10,6 +11,7 @@ from planner.rules.checks.nodes.certification import components
 from planner.rules.report import GRAVE, count_findings
 
 NOT_CERTIFIED = "certification.not-certified"
+MIXED_VENDORS = "nodes.mixed-processor-makes"
 OUT_OF_SUPPORT = "lifecycle.out-of-support"
 SUPPORT_ENDED = "Valid, but out of support"
 NO_VERDICT = "There is no verdict until this question is answered:"
@@ -100,6 +102,13 @@ def why_unsupported(report: Report) -> str:
     suffix = f", and for {pluralize(others, 'other reason')}" if others else ""
     hardware = describe_uncertified(report, subjects)
     return f"Microsoft will not support this cluster because {hardware}{suffix}."
+
+
+def lab_remark(findings: Iterable[Finding]) -> str:
+    """Return the sentence that excuses a lack of support, unless live migration fails too."""
+    if any(finding.rule.id == MIXED_VENDORS and not finding.missing for finding in findings):
+        return ""
+    return " This is acceptable for a lab."
 
 
 def _state_first(findings: tuple[Finding, ...]) -> str:

@@ -21,6 +21,7 @@ from planner.core.question_sentences import question_sentence
 from planner.core.subject_labels import subjects_label
 from planner.designer.running_cluster import is_description
 from planner.diagrams.cluster.options import Pin
+from planner.documents.chapters.verdict_reason import lab_remark
 from planner.recommendation.single_fix import is_fix_likely
 from planner.rules import Finding, Level, Report, Rule
 from planner.rules.problems import Problem, as_problems, problems
@@ -181,7 +182,7 @@ def _problem_line(problem: Problem, pin: Pin | None = None) -> Check:
     if others and headline != problem.title:  # One message would tell only part of the problem.
         text = f"{'; '.join([headline, *map(lower_first, others)])}."
     if plan.environment == "lab" and first.level is Level.UNSUPPORTED and first.policy != "refused":
-        text += " This is acceptable for a lab."
+        text += lab_remark(problem.findings)
     # A fix would describe the running cluster as repaired. Its assessment plans the change instead.
     fix = None if is_description(plan) else _first_fix(problem.findings, plan)
     remedy = f"{problem.layout_caveat} {problem.remedy}".lstrip()
