@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 
 from planner.analysis.network_layout.cables import STORAGE, port_groups
 from planner.analysis.network_layout.free_ranges import RangeTooSmallError
+from planner.core.baseline import is_client_hardware
 from planner.core.formatting import and_list, gbps
 from planner.core.grouping import by_key
 from planner.core.host_ports import physical_port
@@ -24,7 +25,7 @@ from planner.core.name_series import next_name
 from planner.core.paths import map_parts
 from planner.core.plan import Plan, at_least
 from planner.designer.edit import Edit
-from planner.designer.nic_cards import MAX_NICS
+from planner.designer.nic_cards import MAX_NICS, nic_kind
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.stages import cable_ends
 from planner.recommendation.change import Outcome, RecommendedChange
@@ -158,7 +159,10 @@ class Rewiring:
                 actions=(slot_check(plan, names),),
                 objection=NO_SLOT,
             )
-            change = server_change(plan, names, change, ordered_with=f"{cards} in addition")
+            ordered_with = f"{cards} in addition"
+            if any(_nics_on_larger_cards(plan, node, self.cards) for node in plan.nodes):
+                ordered_with = "two-port cards instead of single-port ones"
+            change = server_change(plan, names, change, ordered_with=ordered_with)
         actions = (*change.actions, *cautions(plan, new_plan))
         teams = (connection.team for connection in connections_for(new_plan, "iscsi"))
         if has_two_ports_with_iscsi(new_plan) and any(
@@ -184,7 +188,9 @@ class Rewiring:
             nics = node.nics
             assignment = assign(needs, free_ports(nics))
             if assignment is None:
-                nics = nics_with_cards(node, self.cards)
+                nics = _nics_on_larger_cards(plan, node, self.cards) or nics_with_cards(
+                    node, self.cards
+                )
                 assignment = assign(needs, free_ports(nics))
             if assignment is None:
                 return None
@@ -337,6 +343,26 @@ def nics_with_cards(node: Node, cards: Sequence[NewCard]) -> tuple[Nic, ...]:
         for _ in range(card.port_count):
             name = next_name(f"NIC{len(nics)}", (nic.name for nic in nics))
             nics.append(replace(card.template, name=name, card=card_name))
+    return tuple(nics)
+
+
+def _nics_on_larger_cards(plan: Plan, node: Node, cards: Sequence[NewCard]) -> tuple[Nic, ...]:
+    """Put the added ports on a new server's single-port cards, or return () if they do not fit."""
+    if is_client_hardware(plan, node):
+        return ()
+    port_counts = Counter(nic.card for nic in node.nics)
+    lone_nics = [
+        nic
+        for nic in node.nics
+        if nic.card and port_counts[nic.card] == 1 and not (nic.model or ONBOARD.search(nic.card))
+    ]
+    nics = list(node.nics)
+    for added in nics_with_cards(node, cards)[len(nics) :]:
+        partner = next((nic for nic in lone_nics if nic_kind(nic) == nic_kind(added)), None)
+        if partner is None:
+            return ()
+        lone_nics.remove(partner)
+        nics.append(replace(added, card=partner.card))
     return tuple(nics)
 
 
