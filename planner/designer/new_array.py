@@ -8,7 +8,6 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import cycle
-from math import ceil
 
 from planner.analysis.connections.storage_paths import array_cables
 from planner.analysis.network_layout.cables import switches_of
@@ -29,7 +28,7 @@ from planner.designer.stages.controllers import ports_for_controllers
 from planner.designer.stages.storage import BLOCK_STORAGE, SIDES
 from planner.designer.successors import with_direct_cables_moved, with_own_addresses
 from planner.schema import ArrayPort, Mpio, StorageArray, Volume
-from planner.sizing.volumes import Sizes
+from planner.sizing.volumes import Sizes, array_size_gib
 
 ARRAYS = ("storage", "arrays")
 
@@ -126,9 +125,9 @@ def _paths_of_nodes(plan: Plan, storage_type: str | None) -> list[tuple[str | No
 
 
 def _usable_gib(volumes: Sequence[Volume], sizes: Sizes) -> int:
-    """Return the whole TiB that hold the volumes, their snapshots and a LUN for validation."""
+    """Return the capacity that holds the volumes, their snapshots and a LUN for validation."""
     total_gib = space_taken_gib(volumes, sizes)
-    return ceil((total_gib + SMALL_VOLUMES_GIB) / 1024) * 1024 if total_gib else 0
+    return array_size_gib(total_gib + SMALL_VOLUMES_GIB) if total_gib else 0
 
 
 def _with_witness_share_moved(plan: Plan, old: StorageArray, name: str) -> Plan:

@@ -14,14 +14,14 @@ from planner.designer.assumptions import assume_changes, with_entered
 from planner.designer.edit import Values
 from planner.schema import Volume
 from planner.sizing.vm_volumes import volume_loads
-from planner.sizing.volumes import Sizes, volume_size_factor, volume_sizes
+from planner.sizing.volumes import Sizes, least_sizes, volume_size_factor
 
 
 def successor_sizes(plan: Plan, volumes: Sequence[Volume]) -> Sizes:
     """Return the size that each volume needs for its VMs' growth, and at least that of today."""
     loads = volume_loads(plan.vms, (volume.name for volume in volumes if volume.purpose == "csv"))
     loads = corrected_loads(plan, loads)
-    needs = volume_sizes(loads, volume_size_factor(plan), {}) if any(loads.values()) else {}
+    needs = least_sizes(loads, volume_size_factor(plan)) if any(loads.values()) else {}
     return {volume.name: max(volume.size_gib or 0, needs.get(volume.name, 0)) for volume in volumes}
 
 

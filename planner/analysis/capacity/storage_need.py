@@ -4,6 +4,7 @@ from math import ceil
 
 from planner.analysis.capacity.array_space import array_spaces, volumes_by_array
 from planner.analysis.capacity.volume_space import unplaced_spaces, volume_spaces
+from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
 from planner.schema import StorageArray
 
@@ -29,6 +30,35 @@ def interim_sizes(plan: Plan) -> dict[str, int]:
     for volume in plan.storage.volumes:
         if volume.purpose == "csv" and needed_gib.get(volume.name):
             sizes[volume.name] = needed_gib[volume.name]
+    return sizes
+
+
+def shares_datastores(plan: Plan, array: StorageArray) -> bool:
+    """Return whether the VMs leave VMware for an array that seems to hold them today."""
+    if not (plan.is_vmware_migration and array.owned) or array.free_gib is None:
+        return False
+    return (array.usable_gib or 0) - array.free_gib >= _disks_gib(plan)
+
+
+def _disks_gib(plan: Plan) -> float:
+    return sum(vm.count * (disk.size_gib or 0) for vm in plan.vms for disk in vm.disks)
+
+
+@once_per_plan
+def sizes_after_retirement(plan: Plan) -> dict[str, int]:
+    """Return the GiB to which volumes can grow for their reserves once the datastores are gone."""
+    sizes = {}
+    for array in plan.storage.arrays:
+        if not shares_datastores(plan, array):
+            continue
+        needed = needed_volume_sizes(plan)
+        volumes = volumes_by_array(plan)[array.name.casefold()]
+        short = [
+            volume for volume in volumes if needed.get(volume.name, 0) > (volume.size_gib or 0)
+        ]
+        added_gib = sum(needed[volume.name] - (volume.size_gib or 0) for volume in short)
+        if added_gib <= _disks_gib(plan):
+            sizes |= {volume.name: needed[volume.name] for volume in short}
     return sizes
 
 

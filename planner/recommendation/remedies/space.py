@@ -6,6 +6,7 @@ from functools import partial
 from math import ceil
 
 from planner.analysis.capacity.array_space import array_spaces, may_be_rated_in_tib
+from planner.analysis.capacity.storage_need import sizes_after_retirement
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.resiliency import MIN_SERVERS
 from planner.core.added_parts import upgraded_server
@@ -142,7 +143,8 @@ def _needed_volume_sizes(plan: Plan, volume_names: Collection[str]) -> dict[str,
     sizes = {}
     for space in volume_spaces(plan):
         if space.volume.name in volume_names and (space.spare_gib or 0) < 0:
-            needed_gib = (space.taken_gib + space.growth_gib) / usable_share
+            grows_later = space.volume.name in sizes_after_retirement(plan)
+            needed_gib = (space.taken_gib + (0 if grows_later else space.growth_gib)) / usable_share
             sizes[space.volume.name] = VOLUME_STEP_GIB * ceil(needed_gib / VOLUME_STEP_GIB)
     return sizes
 
