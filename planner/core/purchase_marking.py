@@ -104,7 +104,9 @@ class _Edit:
 
     @cached_property
     def _changes_storage_type(self) -> bool:
-        """Return whether the edit replaces a type of storage that the user had entered."""
+        """Return whether the edit replaces an entered type of storage, instead of correcting it."""
+        if not (self.is_upgrade or self.after.is_existing):
+            return False
         is_changed = differs(self.before.storage.type, self.after.storage.type)
         return is_changed and not is_assumed(self.before, "storage", "type")
 
@@ -168,9 +170,9 @@ class _Edit:
     def _is_described(self, node: Node, list_name: str, field: str) -> bool:
         """Return whether the plan already said which NICs, HBAs or drives a server has."""
         parts = getattr(node, list_name)
+        if list_name != "nics" and differs(self.before.storage.type, self.after.storage.type):
+            return self._changes_storage_type
         if any(part.owned is False for part in parts):
-            return True
-        if list_name != "nics" and self._changes_storage_type:
             return True
         names = ("nodes", node.name, list_name)
         is_guess = any(is_assumed(self.before, *names, part.name, field) for part in parts)

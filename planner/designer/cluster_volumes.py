@@ -33,11 +33,12 @@ VOLUMES = ("storage", "volumes")
 
 
 def with_own_volumes(before: Plan, plan: Plan) -> Plan:
-    """Choose the volumes when a cluster becomes a new one, or its array's free space changes."""
-    if is_new_cluster(before) and _free_spaces(before) == _free_spaces(plan):
+    """Choose the volumes when a cluster becomes a new one, or its use of a kept array changes."""
+    old_names = renamed_baseline(plan).volume_by_name
+    returned_names = (plan.volume_by_name.keys() - before.volume_by_name.keys()) & old_names.keys()
+    if is_new_cluster(before) and _free_spaces(before) == _free_spaces(plan) and not returned_names:
         return plan
     draft = with_volumes_of_today(plan) if is_new_cluster(before) else plan
-    old_names = renamed_baseline(plan).volume_by_name
     values: dict[str, Values] = {
         volume.name: {} for volume in draft.volumes_on(POOL) if volume.name.casefold() in old_names
     }

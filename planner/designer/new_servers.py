@@ -25,6 +25,7 @@ from planner.designer.nic_cards import cards_for, nic_kind, usual_nics
 from planner.designer.node_copies import fullest_node, next_node_name, with_node_count
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.port_patterns import NICS
+from planner.designer.port_speeds import suited_speed
 from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stage import run_stages
 from planner.designer.stages import cable_ends, kept_array, servers
@@ -179,8 +180,9 @@ def _fastest_speed(plan: Plan, nic: Nic) -> float:
     kept_kinds = {other.kind for other in plan.switches if existing_device(plan, other)}
     if switch and (switch.replacement or switch.kind not in kept_kinds):
         return max(usual_gbps, nic.speed_gbps or 0)
-    switch_gbps = switch_port_speeds(plan).get((nic.switch or "").casefold(), 0)
-    speeds = [nic.speed_gbps or 0, min(switch_gbps, usual_gbps)]
+    speeds = [nic.speed_gbps or 0]
+    if (nic.switch or "").casefold() in switch_port_speeds(plan):
+        speeds.append(suited_speed(plan, nic))
     for node in plan.nodes:
         for other in node.nics:
             if nic.switch and other.switch == nic.switch:

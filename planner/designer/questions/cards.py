@@ -9,6 +9,7 @@ The answer ``cards`` is about the first node and those like it, and ``node_cards
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import product
@@ -17,8 +18,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from planner.core.assumptions import confirm, is_assumed
 from planner.core.baseline import existing_device
 from planner.core.grouping import by_key
-from planner.core.kept_hosts import kept_node_names
+from planner.core.kept_hosts import kept_hosts, kept_node_names
 from planner.core.name_series import next_name
+from planner.core.ownership import existing_server
 from planner.core.paths import Names, map_parts, path, with_value
 from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, assume_values, with_entered
@@ -89,6 +91,18 @@ def node_cards(plan: Plan) -> tuple[NodeCards, ...]:
     return tuple(
         NodeCards(node.name, cards_of(plan, [node])) for node in plan.nodes if node.name in names
     )
+
+
+def own_cards_of_hosts(plan: Plan) -> tuple[NodeCards, ...]:
+    """Return the installed cards of the kept hosts for which the designer has ordered more."""
+    entries = []
+    for _, node in kept_hosts(plan):
+        ordered = [
+            ("nodes", node.name, "nics", nic.name) for nic in node.nics if nic.owned is False
+        ]
+        if ordered and all(is_assumed(plan, *names, "speed_gbps") for names in ordered):
+            entries.append(NodeCards(node.name, cards_of(plan, [existing_server(node)])))
+    return tuple(entries)
 
 
 def _nodes_like_first(plan: Plan) -> list[Node]:
@@ -226,7 +240,7 @@ def with_node_cards(plan: Plan, answers: Answers) -> Plan:
 
 
 def _with_own_cards(plan: Plan, node: Node, own_rows: Sequence[Card]) -> Plan:
-    """Give a node its cards. For a kept host with too few ports, also order the first node's."""
+    """Give a node its cards. For a kept host with too few ports, order the types it lacks."""
     is_kept = node.name in kept_node_names(plan)
     if not is_kept or sum(card.ports for card in own_rows) >= min_port_count(plan):
         own_ports = card_ports(replace(plan, nodes=(node,)), own_rows)
@@ -234,7 +248,15 @@ def _with_own_cards(plan: Plan, node: Node, own_rows: Sequence[Card]) -> Plan:
 
     # The new ports are named like the first node's, because they carry the same traffic.
     rows = list(cards(plan))
-    ports = card_ports(plan, rows)
+    lacking = Counter(nic.speed_gbps for nic in plan.nodes[0].nics)
+    for card in own_rows:
+        lacking[card.speed_gbps] -= card.ports
+    ports, free_names = [], []
+    for port in card_ports(plan, rows):
+        if lacking[rows[port.row].speed_gbps] > 0:
+            ports.append(port)
+        else:
+            free_names.append(port.name)
     purchases: dict[Names, bool] = {
         ("nodes", node.name, "nics", port.name, "owned"): False for port in ports
     }
@@ -243,7 +265,8 @@ def _with_own_cards(plan: Plan, node: Node, own_rows: Sequence[Card]) -> Plan:
             rows[row] = card._replace(name=added_card([*rows, *own_rows], card.ports).name)
     for row, card in enumerate(own_rows, len(rows)):
         for number in range(card.ports):
-            name = next_name(f"NIC{len(ports)}", [port.name for port in ports])
+            taken = [port.name for port in ports]
+            name = free_names.pop(0) if free_names else next_name(f"NIC{len(ports)}", taken)
             ports.append(CardPort(name, row, number))
     plan = _with_cards_in(plan, [node], [*rows, *own_rows], ports)
     return with_entered(plan, purchases)

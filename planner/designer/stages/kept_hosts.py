@@ -1,17 +1,16 @@
-"""Matches new servers to the hosts that become nodes, and orders what those hosts lack."""
+"""Matches new servers to the hosts that become nodes."""
 
 from dataclasses import replace
 
 from planner.core.grouping import common
-from planner.core.kept_hosts import existing_hosts, kept_hosts, kept_node_names
+from planner.core.kept_hosts import existing_hosts, kept_hosts
 from planner.core.known_hardware.nodes import known_vendor
 from planner.core.known_hardware.processors import vendor_of
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.stage import stage
-from planner.schema import Hba, Node
-from planner.vm_moves.choices import source_platform
+from planner.schema import Node
 
 
 @stage(reads=["migration", "nodes/*/processor/model", "nodes/*/processor/vendor"])
@@ -41,27 +40,3 @@ def needs_compatibility(plan: Plan) -> bool:
     if None in models and not all(node.owned for node in plan.nodes):
         return True
     return len({model.casefold() for model in models if model}) > 1
-
-
-@stage(reads=["migration", "nodes/*/hbas/*/kind", "storage/arrays/*/owned", "scenario"])
-def order_hbas(plan: Plan, edit: Edit) -> Plan:
-    """Order the HBAs with which a standalone host reaches its first array."""
-    nodes, former_nodes = _nodes_without_hbas(plan), _nodes_without_hbas(edit.before)
-    if not (nodes or former_nodes):
-        return plan
-
-    def mark(names: Names, hba: Hba) -> Hba:
-        node_name = names[1]
-        if node_name in nodes and hba.owned is None:
-            return replace(hba, owned=False)
-        if node_name in former_nodes - nodes and hba.owned is False:
-            return replace(hba, owned=None)
-        return hba
-
-    return map_parts(plan, "nodes/*/hbas/*", mark)
-
-
-def _nodes_without_hbas(plan: Plan) -> frozenset[str]:
-    if not kept_hosts(plan) or any(array.owned for array in plan.storage.arrays):
-        return frozenset()
-    return kept_node_names(plan) if source_platform(plan) == "hyper_v" else frozenset()
