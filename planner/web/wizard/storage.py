@@ -270,6 +270,7 @@ class StorageForm(StepForm):
         if question and self.is_changed("array", "storage"):
             self.add_error("array", question)
         storage_drives.check(self)
+        self.origin.check()
         return self.cleaned_data
 
     def exchange(self, plan: Plan) -> Plan:
