@@ -22,6 +22,7 @@ from planner.core.lifecycle import SUPPORT, SupportDates, versions_after
 from planner.core.plan import Plan, at_least
 from planner.core.rooms import site_noun
 from planner.documents.build_steps.plan_terms import uses_storage_replica
+from planner.documents.chapters.license_count import describe_license_count
 from planner.documents.chapters.network_decisions import Decision, network_decisions
 from planner.documents.chapters.resilience import (
     capitalize,
@@ -176,7 +177,7 @@ def _edition_reason(plan: Plan) -> str:
             return "No VM runs Windows Server, so Datacenter's unlimited VM rights are not needed."
         return "Datacenter licenses cover any number of Windows Server VMs on each node."
     if plan.edition == "standard" and at_least(plan.oldest_version, "2012"):
-        return (
+        return " ".join(describe_license_count(plan)) or (
             "One set of licenses covers two Windows Server VMs on a node. Each additional pair of "
             "VMs requires another full set."
         )

@@ -10,17 +10,19 @@ from planner.analysis.capacity.owned_licenses import (
     cores_to_buy,
     in_edition,
     is_counted_in_cores,
+    licensed_cluster,
     owned_licenses,
     planned_shortfalls,
 )
-from planner.core.formatting import and_list, choice, number
-from planner.core.grouping import common
+from planner.core.formatting import and_list, number
 from planner.core.labels import choices, version_name
 from planner.core.ownership import can_be_today
 from planner.core.plan import Plan, at_least
 from planner.core.quantities import LICENSED_CORES
+from planner.core.vms import total_load
 from planner.designer.questions.answers import Answers
 from planner.designer.running_cluster import is_description
+from planner.documents.chapters.license_count import describe_license_count
 from planner.schema import OwnedLicenses
 from planner.schema.fields import Edition
 from planner.sizing.licenses import CORES_PRICED, exact, round_half_up
@@ -33,7 +35,6 @@ from planner.web.wizard.step_form import StepForm
 DETAILS = ("license_version", "license_edition", "license_cores")
 EDITIONS: tuple[Edition, ...] = ("standard", "datacenter")
 MAX_COMPARED_VMS = 300  # Counting Standard licenses places every VM, which would slow down typing.
-HINT = "Count only the cores that are free for this cluster. OEM licenses stay with their server."
 BY_VM = "With Software Assurance, licensing by VM may cost less, so ask a licensing specialist."
 
 
@@ -74,12 +75,18 @@ class LicenseQuestions:
             side_by_side("node_edition", "license_kind"),
             Div(
                 side_by_side(*DETAILS),
-                Include("wizard/_hint.html", text=HINT),
+                Include("wizard/_hint.html", text=_cores_hint(self.form.plan)),
                 css_class="if-licensed",
             ),
-            Live("license-summary", Include("wizard/_license_summary.html")),
             css_class="licenses",
         )
+
+    def summary_layout(self) -> Live:
+        return Live("license-summary", Include("wizard/_license_summary.html"))
+
+    @property
+    def is_answered(self) -> bool:
+        return bool(self.form.answers.licenses or self.form.answers.edition)
 
     def is_asked(self, name: str) -> bool:
         kind = self.form.text("license_kind")
@@ -105,28 +112,49 @@ class LicenseQuestions:
         owned = owned_licenses(result)
         return {"license_cores": owned.cores if owned else None}
 
-    def show_result(self, result: Plan) -> None:
-        self.summary = "" if self.form.errors else " ".join(_describe_order(result))
+    def show_result(self, result: Plan, *, with_costs: bool) -> None:
+        sentences = _describe_order(result, with_costs=with_costs)
+        self.summary = "" if self.form.errors else " ".join(sentences)
 
 
-def _describe_order(plan: Plan) -> Iterator[str]:
-    needs = needs_by_node(plan).values()
-    if not is_counted_in_cores(plan):
-        return
-    edition = common(need.edition for need in needs)
-    unit = f"cores of {choice(edition, 'Plan.edition')}" if edition else "core licenses"
-    needed = sum(need.quantity for need in needs)
-    opening = f"The cluster needs {number(needed)} {unit}"
-    if can_be_today(plan):
-        yield f"{opening}."
+def license_cost(plan: Plan, edition: Edition) -> str:
+    """Return the list price of the licenses to buy in an edition, or "" if it is not known."""
+    if edition == "standard" and total_load(plan).vms > MAX_COMPARED_VMS:
+        return ""
+    plan = in_edition(plan, edition)
+    if edition not in EDITIONS or not is_counted_in_cores(plan):
+        return ""
+    cost = cores_to_buy(plan) * exact(LICENSE_PRICES.of(edition) or 0) / CORES_PRICED
+    return f"{STANDARD.currency} {round_half_up(cost):,} for {edition.capitalize()}"
+
+
+def _cores_hint(plan: Plan) -> str:
+    hint = "Count only the cores that are free for this cluster."
+    if today := licensed_cluster(plan):
+        cores = sum(need.quantity for need in needs_by_node(today).values())
+        # In Today, the number would not follow the servers that are being typed.
+        is_known = plan.is_change and is_counted_in_cores(today)
+        in_use = f"{number(cores)} cores" if is_known else "cores"
+        hint = f"Include the {in_use} that the cluster uses today."
+    return f"{hint} OEM licenses stay with their server."
+
+
+def _describe_order(plan: Plan, *, with_costs: bool) -> Iterator[str]:
+    yield from describe_license_count(plan)
+    if not is_counted_in_cores(plan) or can_be_today(plan):
         return
     to_buy = cores_to_buy(plan)
-    ordered = {0: "none", needed: "all"}.get(to_buy, number(to_buy))
-    yield f"{opening}, and {ordered} are ordered."
+    if to_buy < sum(need.quantity for need in needs_by_node(plan).values()):
+        yield f"With the client's licenses, {number(to_buy) if to_buy else 'no'} cores are ordered."
     if reason := _why_unused(plan):
         yield reason
-    if to_buy and not plan.has_storage("storage_spaces_direct"):
-        yield from _compare_editions(plan)
+    if not to_buy or plan.has_storage("storage_spaces_direct"):
+        return
+    if with_costs and all(costs := [license_cost(plan, edition) for edition in EDITIONS]):
+        yield f"At list prices, the licenses to buy cost {and_list(costs)}."
+    is_assured = plan.licenses and plan.licenses.kind == "software_assurance"
+    if is_assured and any(windows_guests(plan).values()):
+        yield BY_VM
 
 
 def _why_unused(plan: Plan) -> str:
@@ -147,19 +175,3 @@ def _why_unused(plan: Plan) -> str:
     if not at_least(owned.version or "", need.version):
         return f"The nodes or their VMs need licenses for {version_name(need.version)}."
     return "A node cannot mix licenses for two editions." if owned.cores else ""
-
-
-def _compare_editions(plan: Plan) -> Iterator[str]:
-    if sum(windows_guests(plan).values()) > MAX_COMPARED_VMS:
-        return
-    costs = []
-    for edition in EDITIONS:
-        alternative = in_edition(plan, edition)
-        if not is_counted_in_cores(alternative):
-            return
-        cost = cores_to_buy(alternative) * exact(LICENSE_PRICES.of(edition) or 0) / CORES_PRICED
-        costs.append(f"{STANDARD.currency} {round_half_up(cost):,} with {edition.capitalize()}")
-    yield f"At list prices, the licenses to buy cost {and_list(costs)}."
-    is_assured = plan.licenses and plan.licenses.kind == "software_assurance"
-    if is_assured and any(windows_guests(plan).values()):
-        yield BY_VM

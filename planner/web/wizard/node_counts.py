@@ -3,15 +3,19 @@
 from dataclasses import replace
 from math import ceil
 
-from planner.analysis.capacity.licenses import licenses_in_a_set
-from planner.analysis.capacity.memory import memory_after_failures
+from planner.analysis.capacity.memory import memory_with_nodes_down
+from planner.core.assumptions import is_assumed
 from planner.core.formatting import gib, pluralize
+from planner.core.name_series import extend_names
 from planner.core.plan import Plan, at_least
 from planner.core.rooms import rooms_of
+from planner.designer.answering import answers_of
 from planner.designer.edit import Edit
 from planner.designer.questions.answers import Answers
 from planner.designer.stages.servers import without_assumed_sizes
+from planner.documents.chapters.resilience import in_words
 from planner.schema import Node
+from planner.sizing.licenses import cheaper_edition
 from planner.sizing.node_count import (
     in_sites,
     max_cluster_nodes,
@@ -19,8 +23,16 @@ from planner.sizing.node_count import (
     nodes_up,
     site_count,
 )
-from planner.sizing.node_size import sized_node, usual_node_count
+from planner.sizing.node_size import (
+    is_small_workload,
+    sized_node,
+    usual_node_count,
+    workload_to_size,
+)
+from planner.sizing.pairs import pair_obstacle
+from planner.sizing.prices import LICENSE_PRICES
 from planner.web.wizard.fields import Option
+from planner.web.wizard.licenses import license_cost
 
 
 def counts_to_offer(plan: Plan, answers: Answers) -> list[int]:
@@ -58,7 +70,7 @@ def _node_for(plan: Plan, count: int) -> Node:
 
 
 def count_card(plan: Plan, count: int, *, keeps_hardware: bool = False) -> Option:
-    """Return the option for a number of nodes, with their size and the cores to license."""
+    """Return the option for a number of nodes, with their size and their licenses' list price."""
     card = Option(str(count), pluralize(count, "node"))
     if not plan.nodes:
         return card
@@ -67,17 +79,54 @@ def count_card(plan: Plan, count: int, *, keeps_hardware: bool = False) -> Optio
         return card
     detail = f"{pluralize(node.processor.cores, 'core')}\n{gib(node.memory_gib)} each"
     card = card._replace(detail=detail)
-    if _lacks_memory(plan, node, count):
+    cluster = _cluster_of(plan, node, count)
+    if _lacks_memory(cluster):
         return card._replace(badge="Too little memory", is_warning=True)
-    is_licensed_by_core = at_least(plan.windows_server, "2016")
-    if is_licensed_by_core and (cores := licenses_in_a_set(node, plan.windows_server)):
-        return card._replace(badge=f"{count * cores:,} cores to license")
-    return card
+    edition = plan.edition
+    if cluster is not plan and is_assumed(plan, "edition") and not keeps_hardware:
+        edition = cheaper_edition(cluster, LICENSE_PRICES)
+    return card._replace(badge=license_cost(cluster, edition)) if edition else card
 
 
-def _lacks_memory(plan: Plan, node: Node, count: int) -> bool:
-    """Return whether ``count`` copies of a node cannot run the VMs after the tolerated failures."""
-    copies = (replace(node, name=str(number)) for number in range(count))
-    capacity = replace(plan.capacity, node_failures_to_tolerate=count - nodes_up(plan, count))
-    cluster = replace(plan, nodes=in_sites(plan, copies), capacity=capacity)
-    return (memory_after_failures(cluster).spare_gib or 0) < 0
+def _cluster_of(plan: Plan, node: Node, count: int) -> Plan:
+    if count == len(plan.nodes):
+        return plan
+    names = extend_names([node.name for node in plan.nodes], count)[:count]
+    return replace(plan, nodes=in_sites(plan, (replace(node, name=name) for name in names)))
+
+
+def _lacks_memory(plan: Plan) -> bool:
+    """Return whether the nodes cannot run the VMs after the tolerated failures."""
+    down = len(plan.nodes) - nodes_up(plan, len(plan.nodes))
+    return (memory_with_nodes_down(plan, down).spare_gib or 0) < 0
+
+
+def describe_count(plan: Plan) -> str:
+    """Say why we suggest a number of nodes, in figures that the client can follow."""
+    if not (plan.nodes and workload_to_size(plan).vms and plan.nodes[0].processor.cores):
+        return ""
+    count = _best_count(plan, answers_of(plan))
+    sentences = [f"We suggest {in_words(count, 'node')}, because {_reason(plan, count)}."]
+    if 2 in (count, len(plan.nodes)):
+        sentences.append("A pair has no failover while one node is being updated.")
+    if at_least(plan.windows_server, "2016"):
+        sentences.append("The cards show the licenses at list prices.")
+    return " ".join(sentences)
+
+
+def _reason(plan: Plan, count: int) -> str:
+    size = _size(_node_for(plan, count))
+    if count == 2:
+        return f"one server with {size} runs all VMs after growth"
+    if is_small_workload(plan) and (obstacle := pair_obstacle(plan, workload_to_size(plan))):
+        return obstacle
+    fewer = count - site_count(plan)
+    if nodes_up(plan, fewer) > 0 and (larger_size := _size(_node_for(plan, fewer))) != size:
+        return f"{in_words(fewer, 'node')} would each need {larger_size} instead of {size}"
+    return (
+        f"that leaves {in_words(nodes_up(plan, count), 'node')} after the worst tolerated failure"
+    )
+
+
+def _size(node: Node) -> str:
+    return f"{pluralize(node.processor.cores or 0, 'core')} and {gib(node.memory_gib)}"

@@ -34,7 +34,7 @@ from planner.web.wizard.layout import (
     stacked,
 )
 from planner.web.wizard.licenses import LicenseQuestions
-from planner.web.wizard.node_counts import count_card, counts_to_offer
+from planner.web.wizard.node_counts import count_card, counts_to_offer, describe_count
 from planner.web.wizard.origins import describe_origin
 from planner.web.wizard.row_table import Values
 from planner.web.wizard.server_cells import FEATURES, IS_CONFIRMED, SIZES
@@ -140,7 +140,11 @@ class NodesForm(StepForm):
             text = MIGRATION_HINT if self.plan.is_change else GUESS_HINT
             features = MoreOptions(side_by_side(*map(choice, FEATURES)))
             return stacked(
-                table, Include("wizard/_hint.html", text=text), self.licenses.layout(), features
+                table,
+                Include("wizard/_hint.html", text=text),
+                self.licenses.layout(),
+                self.licenses.summary_layout(),
+                features,
             )
         hint = Include("wizard/_hint.html", text=SUGGESTION_HINT)
         spare_hint = Div(Include("wizard/_hint.html", text=SPARE_HINT), css_class="if-owned")
@@ -154,10 +158,12 @@ class NodesForm(StepForm):
                 css_class="if-sized",
             ),
             Div(table, hint, ownership, css_class="if-known"),
-            self.licenses.layout(),
+            self.licenses.summary_layout(),
             MoreOptions(
+                self.licenses.layout(),
                 side_by_side(*map(choice, FEATURES), only="if-known"),
                 Div(*self.suggest_fields, css_class="if-sized"),
+                is_answered=self.licenses.is_answered,
             ),
         )
 
@@ -346,7 +352,7 @@ class NodesForm(StepForm):
 
     def show_result(self, result: Plan) -> None:
         super().show_result(result)
-        self.licenses.show_result(result)
+        self.licenses.show_result(result, with_costs=self.is_known)
         if self.host_table:
             self.host_table.write_notes(result)
         self.table.notes = dict.fromkeys(self.table.keys, "")
@@ -360,6 +366,8 @@ class NodesForm(StepForm):
                 count_card(result, count, keeps_hardware=self.keeps_hardware)
                 for count in self.counts
             ]
+            if not self.keeps_hardware:
+                self["nodes"].help_text = describe_count(result)
 
 
 def _with_servers(answers: Answers, servers: list[Server]) -> Answers:

@@ -4,10 +4,13 @@ import math
 from collections.abc import Iterator
 
 from planner.analysis.capacity.array_space import ArraySpace, array_spaces, may_be_rated_in_tib
+from planner.analysis.capacity.storage_need import sizes_after_retirement
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.resiliency import RESILIENCY_WORDS
+from planner.core.assumptions import is_assumed
 from planner.core.formatting import (
     GIB_PER_TIB,
+    and_list,
     gib_to_tb,
     join_names,
     percent,
@@ -16,6 +19,7 @@ from planner.core.formatting import (
 )
 from planner.core.grouping import by_key, common
 from planner.core.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
+from planner.core.kept_hosts import other_nodes
 from planner.core.plan import Plan
 
 MIN_SPARE_SHARE = 0.1  # the share of an array from which its unassigned capacity is mentioned
@@ -28,14 +32,35 @@ def describe_need(plan: Plan) -> str:
     if not disks_gib:
         return ""
     free = min(plan.capacity.volume_free_percent, 99) / 100
-    needed_gib = sum(space.taken_gib + space.growth_gib for space in spaces) / (1 - free)
-    sentences = [f"The VMs need {storage_size(needed_gib)}, including growth and free space."]
+    data_gib = sum(space.taken_gib for space in spaces)
+    growth_gib = sum(space.growth_gib for space in spaces)
+    needed_gib = (data_gib + growth_gib) / (1 - free)
+    shares = {"of data": data_gib, "for growth": growth_gib, "of free space": needed_gib * free}
+    phrases = [f"{storage_size(size_gib)} {use}" for use, size_gib in shares.items() if size_gib]
+    sentences = [f"The VMs need {storage_size(needed_gib)}: {and_list(phrases)}."]
+    sentences += _describe_order(plan)
     if has_guessed_volumes(plan):
         place = "in Today" if plan.is_change else "below"
         sentences += [GUESSED_VOLUMES, f"Enter the real ones {place}."]
     else:
         sentences += [_describe_resiliency(plan), *_describe_spare(plan)]
     return " ".join(filter(None, (*sentences, *_question_units(plan))))
+
+
+def _describe_order(plan: Plan) -> Iterator[str]:
+    if plan.is_existing:
+        return
+    for array in plan.storage.arrays[:1]:
+        is_suggested = is_assumed(plan, "storage", "arrays", array.name, "usable_gib")
+        if array.usable_gib and is_suggested and not array.owned:
+            yield f"The order is rounded up to {storage_size(array.usable_gib)}."
+    if sizes_after_retirement(plan):
+        yield "The volumes start smaller, and are extended once the datastores are deleted."
+    spare_servers = [node for node in other_nodes(plan) if node.owned]
+    if any(hba.owned is False for node in spare_servers for hba in node.hbas):
+        yield "The HBAs are ordered. If the servers already have them, select their ports."
+    if any(drive.owned is False for node in spare_servers for drive in node.drives):
+        yield "The drives are ordered. If the servers already have them, enter them."
 
 
 def _question_units(plan: Plan) -> Iterator[str]:
