@@ -71,7 +71,7 @@ def new_plan(store, ask):
 
 @pytest.mark.parametrize("seed", range(2))
 def test_any_detour_keeps_the_order_unless_a_review_warns(new_plan, ask, seed):
-    random = Random(seed)
+    random = Random(seed)  # noqa: S311
     chosen = random.sample(list(QUESTIONS), 3)
     answers = {name: random.choice(QUESTIONS[name][1]) for name in QUESTIONS if name in chosen}
     row = new_plan(answers)
