@@ -47,7 +47,7 @@ def _disks_gib(plan: Plan) -> float:
 @once_per_plan
 def sizes_after_retirement(plan: Plan) -> dict[str, int]:
     """Return the GiB to which volumes can grow for their reserves once the datastores are gone."""
-    sizes = {}
+    sizes: dict[str, int] = {}
     for array in plan.storage.arrays:
         if not shares_datastores(plan, array):
             continue
