@@ -119,10 +119,11 @@ class LicenseQuestions:
 
 def license_cost(plan: Plan, edition: Edition) -> str:
     """Return the list price of the licenses to buy in an edition, or "" if it is not known."""
-    if edition == "standard" and total_load(plan).vms > MAX_COMPARED_VMS:
+    has_many_vms = total_load(plan).vms > MAX_COMPARED_VMS
+    if edition not in EDITIONS or (edition == "standard" and has_many_vms):
         return ""
     plan = in_edition(plan, edition)
-    if edition not in EDITIONS or not is_counted_in_cores(plan):
+    if not is_counted_in_cores(plan):
         return ""
     cost = cores_to_buy(plan) * exact(LICENSE_PRICES.of(edition) or 0) / CORES_PRICED
     return f"{STANDARD.currency} {round_half_up(cost):,} for {edition.capitalize()}"

@@ -12,7 +12,7 @@ from planner.core.rooms import rooms_of
 from planner.designer.answering import answers_of
 from planner.designer.edit import Edit
 from planner.designer.questions.answers import Answers
-from planner.designer.stages.servers import without_assumed_sizes
+from planner.designer.stages.servers import with_processors_for, without_assumed_sizes
 from planner.documents.chapters.resilience import in_words
 from planner.schema import Node
 from planner.sizing.licenses import cheaper_edition
@@ -29,8 +29,9 @@ from planner.sizing.node_size import (
     usual_node_count,
     workload_to_size,
 )
-from planner.sizing.pairs import pair_obstacle
+from planner.sizing.pairs import pair_obstacle, runs_alone
 from planner.sizing.prices import LICENSE_PRICES
+from planner.sizing.vms import is_sized
 from planner.web.wizard.fields import Option
 from planner.web.wizard.licenses import license_cost
 
@@ -66,7 +67,9 @@ def _node_for(plan: Plan, count: int) -> Node:
     can_be_sized = plan.vms and node.memory_gib and node.processor.cores
     if count == len(plan.nodes) or not can_be_sized:
         return node
-    return sized_node(plan, without_assumed_sizes(node, Edit(plan, plan)), count)
+    edit = Edit(plan, plan)
+    node = with_processors_for(plan, edit, count).nodes[0]
+    return sized_node(plan, without_assumed_sizes(node, edit), count)
 
 
 def count_card(plan: Plan, count: int, *, keeps_hardware: bool = False) -> Option:
@@ -103,10 +106,16 @@ def _lacks_memory(plan: Plan) -> bool:
 
 def describe_count(plan: Plan) -> str:
     """Say why we suggest a number of nodes, in figures that the client can follow."""
-    if not (plan.nodes and workload_to_size(plan).vms and plan.nodes[0].processor.cores):
+    work = workload_to_size(plan)
+    if left_out := sum(vm.count for vm in plan.vms if is_sized(vm)) - work.vms:
+        return f"These sizes leave out {pluralize(left_out, 'VM')} that no usual server can run."
+    if not (plan.nodes and work.vms and plan.nodes[0].processor.cores):
         return ""
     count = _best_count(plan, answers_of(plan))
-    sentences = [f"We suggest {in_words(count, 'node')}, because {_reason(plan, count)}."]
+    sentences = []
+    is_our_count = count == usual_node_count(plan) or answers_of(plan).memory_gib is None
+    if is_our_count and (count > 2 or runs_alone(plan, _node_for(plan, count), work)):
+        sentences.append(f"We suggest {in_words(count, 'node')}, because {_reason(plan, count)}.")
     if 2 in (count, len(plan.nodes)):
         sentences.append("A pair has no failover while one node is being updated.")
     if at_least(plan.windows_server, "2016"):

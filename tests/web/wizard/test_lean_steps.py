@@ -6,6 +6,7 @@ from django.urls import reverse
 from planner.core.baseline import existing_device
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.services.plans.today import create_project, plan_change
+from planner.web.wizard.node_counts import count_card, describe_count
 from tests.support.lean_jobs import RUNNING_PAIR, TWELVE_VMS, designed
 from tests.support.pages import form_data
 from tests.support.projects import reloaded
@@ -83,3 +84,22 @@ def test_replacement_returns_to_its_array_after_other_storage(
     assert (existing_device(plan, array) is None) == (origin == "new")
     assert array.usable_gib == row.document.storage.arrays[0].usable_gib
     assert plan.quorum.witness.volume not in (None, plan.baseline.quorum.witness.volume)
+
+
+@pytest.mark.parametrize(("vms", "count", "cores"), [(30, 2, 32), (60, 4, 16)])
+def test_card_counts_the_named_processors_that_its_nodes_would_get(vms, count, cores):
+    answers = {"vms": f"{vms} x 2/8/100", "server": "Xeon Gold 6526Y"}
+    card = count_card(designed(answers), count)
+    assert card.detail.startswith(f"{cores} cores")
+    assert card == count_card(designed(answers, nodes=count), count)
+
+
+@pytest.mark.parametrize(
+    "answers",
+    [
+        {"vms": "4 x 2/8/100; 1 x 8/6000/100"},
+        TWELVE_VMS | {"nodes": 2, "server": "2 x 8 cores, 64 GB"},
+    ],
+)
+def test_reason_never_claims_that_too_small_a_server_runs_all_vms(answers):
+    assert "runs all VMs" not in describe_count(designed(answers))
