@@ -323,6 +323,9 @@ def test_edit_that_no_stage_reads_runs_no_stage(plan):
 
     assert names_run(edited(plan, serial="X1", rack="R7", firmware="2.1")) == []
     assert names_run(edited(plan, memory_gib=1024)) == [
+        "count_nodes",
+        "order_storage_parts",
+        "count_processors",
         "size_nodes",
         "choose_edition",
         "withdraw_small_guesses",

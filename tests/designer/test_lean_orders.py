@@ -1,6 +1,7 @@
 """The suggestion is the smallest sound design, and suits what the client keeps."""
 
 from collections import Counter
+from dataclasses import replace
 
 import pytest
 
@@ -10,6 +11,7 @@ from planner.change_plan import change_plan
 from planner.core.paths import with_value
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest, apply_request
+from planner.designer.design import design
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.cover import cover
 from planner.rules import check
@@ -51,6 +53,7 @@ def test_small_workload_gets_a_pair_that_follows_later_answers():
         {"storage": "S2D, 4 x 1.92 TB NVMe"},
         {"storage": "S2D", "windows_server": "2016"},
         {"owned": ["servers"]},
+        {"cards": {"Onboard": "4 x 1", "Card 2": "2 x 10"}},
         {"server": "2 x 8 cores, 128 GB"},
         {"licenses": {"kind": "volume", "version": "2025", "edition": "standard", "cores": "192"}},
     ],
@@ -182,3 +185,16 @@ def test_correcting_an_owned_array_orders_no_interface():
     plan = designed(OWNED_POOL, storage="iSCSI, 20 TB", owned=["servers", "storage"])
     (array,) = answered(plan, storage="fibre_channel").storage.arrays
     assert (array.owned, array.owned_type) == (True, None)
+
+
+def test_requested_pool_capacity_survives_another_node():
+    plan = designed({"vms": "4 x 2/8/100", "storage": "S2D, 10 TB", "nodes": 3})
+    (drives,) = answered(plan, nodes=4).nodes[0].drives
+    assert (drives.count, drives.size_gib) == (4, 3576)
+
+
+def test_team_follows_its_slowest_switch():
+    plan = designed(TWELVE_VMS, switch_speed=25, owned=["switches"])
+    first, second = plan.switches
+    slower = design(plan, replace(plan, switches=(replace(first, port_speed_gbps=10), second)))
+    assert speeds(nic for nic in slower.nodes[0].nics if nic.team) == [10, 10]

@@ -36,7 +36,8 @@ def order_storage_parts(plan: Plan, edit: Edit) -> Plan:
         was_lacking = bool(former) and _is_lacking(
             before, as_before, ("nodes", former_node.name, names[2], former.name)
         )
-        is_lacking = _is_lacking(plan, as_now, names)
+        # A pool has no array that could record who owns the storage.
+        is_lacking = _is_lacking(plan, as_now, names) and not edit.answers.get("owns_storage")
         if is_lacking and not was_lacking:
             return replace(part, owned=False)
         if was_lacking and not is_lacking:
