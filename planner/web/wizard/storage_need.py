@@ -12,9 +12,11 @@ from planner.core.formatting import (
     GIB_PER_TIB,
     and_list,
     gib_to_tb,
+    is_shown_in_tb,
     join_names,
     percent,
     storage_size,
+    tb,
     with_unit,
 )
 from planner.core.grouping import by_key, common
@@ -35,9 +37,14 @@ def describe_need(plan: Plan) -> str:
     data_gib = sum(space.taken_gib for space in spaces)
     growth_gib = sum(space.growth_gib for space in spaces)
     needed_gib = (data_gib + growth_gib) / (1 - free)
-    shares = {"of data": data_gib, "for growth": growth_gib, "of free space": needed_gib * free}
-    phrases = [f"{storage_size(size_gib)} {use}" for use, size_gib in shares.items() if size_gib]
-    sentences = [f"The VMs need {storage_size(needed_gib)}: {and_list(phrases)}."]
+    shares = {
+        "for their disks and saved memory": data_gib,
+        "for growth": growth_gib,
+        "of free space": needed_gib * free,
+    }
+    size = tb if is_shown_in_tb(needed_gib) else storage_size  # One unit lets a reader add them.
+    phrases = [f"{size(size_gib)} {use}" for use, size_gib in shares.items() if size_gib]
+    sentences = [f"The VMs need {size(needed_gib)}: {and_list(phrases)}."]
     sentences += _describe_order(plan)
     if has_guessed_volumes(plan):
         place = "in Today" if plan.is_change else "below"

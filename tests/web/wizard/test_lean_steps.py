@@ -60,7 +60,7 @@ def test_standard_licenses_show_their_arithmetic_on_the_step_and_in_print(web, t
 def test_storage_step_adds_up_the_need(web, team, alice):
     row = create_project(team=team, plan=designed({}), by=alice)
     text = text_of(web, step_url(row, "storage"))
-    assert "9.5 TB: 6.1 TB of data, 2 TB for growth and 1.4 TB of free space" in text
+    assert "9.5 TB: 6.1 TB for their disks and saved memory, 2 TB for growth and 1.4 TB" in text
     assert "rounded up to 10 TB" in text
 
 
