@@ -7,7 +7,13 @@ from typing import NamedTuple
 from planner.core.price_list import ListedPrice
 from planner.models import Plan as PlanRow
 from planner.offers.schema import Offer
-from planner.services.offer_defaults import PRICE_LIST, known_day_rates, with_known_prices
+from planner.services.company import company_of
+from planner.services.offer_defaults import (
+    PRICE_LIST,
+    known_day_rates,
+    suggested_tax_name,
+    with_known_prices,
+)
 from planner.services.offers.work_estimates import EARLIER_PROPOSAL
 
 
@@ -23,6 +29,9 @@ def follow_currency(
     """Look up the remembered prices again if an edit changes the currency. Typed ones stay."""
     if not after.currency or after.currency == before.currency:
         return CurrencyChange(after)
+    if not (before.currency or after.tax_name):  # A team's first offer starts without a currency.
+        tax_name = suggested_tax_name(company_of(row.team), after.currency, before)
+        after = replace(after, tax_name=tax_name)
     former_amounts = {(line.name, line.unit_price_cents) for line in before.prices or ()}
     has_cleared_prices = has_unconverted_prices = False
     lines = list(after.prices or ())

@@ -257,7 +257,7 @@ class HardwareItem(Schema):
 
 
 class ListedPriceItem(Schema):
-    """An entry in a team's price list, excluding VAT."""
+    """An entry in a team's price list, excluding tax."""
 
     kind: str
     name: str

@@ -9,7 +9,8 @@ from planner.offers.stored_texts import with_current_wording
 TERMS = {
     "payments": "payment",
     "payment_days": "payment",
-    "vat_percent": "VAT",
+    "vat_percent": "tax",
+    "tax_on": "tax",
     "hardware_support_years": "hardware support",
     "support": "support",
     "liability": "liability",

@@ -23,7 +23,7 @@ from planner.documents.proposal.english.options import (
     option_name,
     purpose,
 )
-from planner.documents.proposal.english.prices import TOTAL
+from planner.documents.proposal.english.prices import total_label
 from planner.documents.proposal.english.risks import risks
 from planner.documents.proposal.english.summary import warning
 from planner.documents.proposal.english.words import (
@@ -151,7 +151,7 @@ def _cost_rows(proposal: Proposal) -> Iterator[Row]:
     annual_costs = [annual_total(offer, key) for key in offer.keys]
     if any(cents != 0 for cents in annual_costs):
         yield Row("Annual costs (additional)", [cell(cents) for cents in annual_costs])
-    yield Row(TOTAL, [cell(cents) for cents in proposal.totals.values()])
+    yield Row(total_label(proposal.offer), [cell(cents) for cents in proposal.totals.values()])
 
 
 def _failure_row(proposal: Proposal, subject: str) -> Row | None:
