@@ -34,12 +34,15 @@ def follow_currency(
         after = replace(after, tax_name=tax_name)
     former_amounts = {(line.name, line.unit_price_cents) for line in before.prices or ()}
     has_cleared_prices = has_unconverted_prices = False
-    lines = list(after.prices or ())
-    for index, line in enumerate(lines):
-        if line.piece and line.source in (PRICE_LIST, EARLIER_PROPOSAL):
-            lines[index] = replace(line, unit_price_cents=None, source=None, priced_on=None)
+    lines = []
+    for line in after.prices or ():
+        if (line.piece or line.supplies) and line.source in (PRICE_LIST, EARLIER_PROPOSAL):
             has_cleared_prices = True
-        elif line.unit_price_cents and (line.name, line.unit_price_cents) in former_amounts:
+            if line.piece:  # Without their line, cables are excluded again.
+                lines.append(replace(line, unit_price_cents=None, source=None, priced_on=None))
+            continue
+        lines.append(line)
+        if line.unit_price_cents and (line.name, line.unit_price_cents) in former_amounts:
             has_unconverted_prices = True
 
     day_rate = after.day_rate_cents
