@@ -45,18 +45,24 @@ def follow_currency(
         if line.unit_price_cents and (line.name, line.unit_price_cents) in former_amounts:
             has_unconverted_prices = True
 
-    day_rate = after.day_rate_cents
+    day_rate, after_hours_rate = after.day_rate_cents, after.after_hours_rate_cents
     if day_rate and day_rate == before.day_rate_cents:
         if before.currency and day_rate in known_day_rates(row, before.currency):
             day_rate = next(known_day_rates(row, after.currency), None)
+            if after_hours_rate == before.after_hours_rate_cents:
+                after_hours_rate = None
             has_cleared_prices = True
         else:
             has_unconverted_prices = True
 
-    after_hours_rate = after.after_hours_rate_cents
     if after_hours_rate and after_hours_rate == before.after_hours_rate_cents:
         has_unconverted_prices = True
 
-    offer = replace(after, prices=after.prices and tuple(lines), day_rate_cents=day_rate)
+    offer = replace(
+        after,
+        prices=after.prices and tuple(lines),
+        day_rate_cents=day_rate,
+        after_hours_rate_cents=after_hours_rate,
+    )
     offer = with_known_prices(offer, row.team, entered)
     return CurrencyChange(offer, has_cleared_prices, has_unconverted_prices)

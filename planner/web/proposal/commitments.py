@@ -21,6 +21,7 @@ from planner.documents.proposal.preparation import omitted_comparison_remarks
 from planner.models import Plan as PlanRow
 from planner.offers.clusters import clusters_of
 from planner.offers.placeholders import standard_fields
+from planner.offers.prices import has_low_night_rate
 from planner.offers.schema import Duties, Offer
 from planner.offers.scope import vm_work
 from planner.services.offers.drafts import Draft
@@ -101,6 +102,16 @@ def _default_dates(draft: Draft, defaults: set[str]) -> Iterator[str]:
         phase = planned_phase.phase
         if phase.weeks is None or phase.result in defaults:
             yield f"{phase.name} ends on {date(planned_phase.end)}. {phase.result or ''}"
+
+
+def low_night_rate(draft: Draft, row: PlanRow) -> Iterator[Hurdle]:
+    if has_low_night_rate(draft.offer):
+        yield Hurdle(
+            "The night and weekend rate is below the day rate. It is the full price of a day, and "
+            "not a factor or a surcharge.",
+            f"{reverse('plan-proposal-edit-prices', args=[row.code])}#id_after_hours_rate",
+            "Edit the rate",
+        )
 
 
 def unplanned_migrations(draft: Draft) -> Iterator[Hurdle]:

@@ -163,7 +163,7 @@ class CostForm(forms.Form):
         )
 
     def _read_total(self, text: str) -> float:
-        currency = currency_in(text)
+        currency = currency_in(text, self.costs.settings.currency)
         if currency and currency != self.costs.settings.currency:
             raise ValueError(f"is in {currency}. Convert it to the proposal's currency")
         amount = read_cents(text) / 100

@@ -64,7 +64,7 @@ class PriceForm(RowForm):
         """Require amounts in the row's currency, and allow cores and memory only for servers."""
         values = self.cleaned_data
         for name in ("cents", "cost_cents"):
-            amount_currency = currency_in(self[name].value() or "")  # as in "EUR 9,500"
+            amount_currency = currency_in(self[name].value() or "", values.get("currency"))
             if not amount_currency or name in self.errors or "currency" in self.errors:
                 continue
             if not values.get("currency"):
