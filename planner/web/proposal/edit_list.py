@@ -54,12 +54,15 @@ class ListedEdit:
 
 def list_edits(draft: Draft) -> list[ListedEdit]:
     """Return the edits, starting with those that need a decision."""
-    if not (draft.offer.edits and draft.has_nodes):
+    if not (draft.has_nodes and (draft.offer.edits or draft.outdated_edits)):
         return []
     edits = Edits(draft.offer.edits)
     passage_by_edit = {edits.find(passage): passage for passage in draft.passages}
     entries = []
-    for edit in draft.offer.edits:
+    if (opening := draft.offer.opening_edit) and opening in draft.outdated_edits:
+        lead = next(passage for passage in draft.passages if passage.field == "opening")
+        entries.append(ListedEdit(opening, "Opening paragraph", lead, is_outdated=True))
+    for edit in draft.offer.edits or ():
         is_outdated = edit in draft.outdated_edits
         if is_outdated:
             passage = find_successor(edit, draft.passages, edits)

@@ -5,7 +5,7 @@ from dataclasses import replace
 from django import forms
 
 from planner.documents.proposal.english.chapters import TITLES, chapter_titles
-from planner.documents.proposal.english.opening import is_opening_outdated, suggested_opening
+from planner.documents.proposal.english.opening import suggested_opening
 from planner.offers.schema import Offer
 from planner.schema.work import MAX_TEXT_LENGTH
 from planner.services.offers.drafts import Draft
@@ -28,7 +28,6 @@ class OwnWords:
         self.opening = draft.offer.opening
         proposal = draft.prepared.proposal
         self.suggestion = suggested_opening(proposal) if draft.has_nodes else ""
-        self.is_outdated = draft.has_nodes and is_opening_outdated(proposal)
         form.fields["opening"] = text_field(
             "Opening paragraph",
             original=self.opening or self.suggestion or None,
@@ -72,6 +71,6 @@ class OwnWords:
         opening, seen = values["opening"], values["seen_opening"]
         if not opening or opening.split() == seen.split() or "reset-opening" in self.form.data:
             return replace(offer, opening=None, replaced_opening=None)
-        if opening != self.opening or "keep-opening" in self.form.data:
+        if opening != self.opening:
             return replace(offer, opening=opening, replaced_opening=seen or None)
         return offer

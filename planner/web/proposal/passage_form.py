@@ -54,6 +54,11 @@ class PassageForm(forms.Form):
     def apply(self, offer: Offer) -> Offer:
         """Return ``offer`` with the edit, or without it if it only repeats the suggested text."""
         edit = self.edit
+        opening = offer.opening_edit
+        if opening and self.cleaned_data["earlier"] == passage_key(*opening.target):
+            if edit.text.split() in ([], edit.replaces.split()):
+                return replace(offer, opening=None, replaced_opening=None)
+            return replace(offer, opening=edit.text, replaced_opening=edit.replaces)
         edits = {passage_key(*other.target): other for other in offer.edits or ()}
         key = passage_key(*edit.target)
         edits[key] = edit

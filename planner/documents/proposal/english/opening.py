@@ -8,6 +8,7 @@ from planner.documents.proposal.english.words import wrap_title
 from planner.documents.proposal.english.work_summary import Blocks
 from planner.documents.proposal.page_fit import free_height_mm, height_mm
 from planner.documents.proposal.proposal import Proposal
+from planner.offers.schema import Edit
 
 
 def title(proposal: Proposal) -> str:
@@ -18,19 +19,21 @@ def title(proposal: Proposal) -> str:
 
 
 def lead(proposal: Proposal) -> tuple[str, ...]:
-    return (proposal.offer.opening,) if proposal.offer.opening else _suggested_lead(proposal)
+    if proposal.offer.opening and not outdated_opening(proposal):
+        return (proposal.offer.opening,)
+    return _suggested_lead(proposal)
 
 
 def suggested_opening(proposal: Proposal) -> str:
     return "".join(_suggested_lead(proposal))
 
 
-def is_opening_outdated(proposal: Proposal) -> bool:
-    """Return whether the suggested opening has changed since a user rewrote it."""
-    offer = proposal.offer
-    if not (offer.opening and offer.replaced_opening):
-        return False
-    return offer.replaced_opening.split() != suggested_opening(proposal).split()
+def outdated_opening(proposal: Proposal) -> Edit | None:
+    """Return a draft's rewritten opening if the suggested one has changed since."""
+    edit = proposal.offer.opening_edit
+    if edit is None or proposal.is_published:
+        return None
+    return None if edit.replaces.split() == suggested_opening(proposal).split() else edit
 
 
 def _suggested_lead(proposal: Proposal) -> tuple[str, ...]:
