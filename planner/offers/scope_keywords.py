@@ -74,6 +74,10 @@ BUILDING = Work(
     r"\bbuil(d(?! plan)|t)|install|implement|configur|set.?up|deploy|commission|test",
     "testing",
 )
+DEPLOYING = Work(
+    (Clause.DEPLOYMENT, Clause.DEPLOYED, Clause.DEPLOYED_ON_CLUSTER, Clause.IMPLEMENTATION),
+    r"deploy|implement|provision|roll.?out|go.?live|workload|virtual machine|\bVMs?\b",
+)
 ASSESSING = Work((Clause.ASSESSMENT, Clause.ASSESSED), r"assess|audit|health check")
 HANDING_OVER = Work(
     (Clause.HANDOVER, Clause.HANDED_OVER), r"hand.?o(ver|ff)|documentation|training"
