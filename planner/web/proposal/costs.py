@@ -11,12 +11,12 @@ from planner.core.plan import Plan
 from planner.documents.proposal.change_days import suggested_days
 from planner.documents.proposal.dated_work import option_work
 from planner.documents.proposal.english.words import quantity
-from planner.documents.proposal.hardware_prices import as_planned, with_pieces
+from planner.documents.proposal.hardware_prices import as_planned
 from planner.documents.proposal.languages import LANGUAGES
-from planner.documents.proposal.proposal import earliest_dates
+from planner.documents.proposal.proposal import complete_offer, earliest_dates
 from planner.models import Plan as PlanRow
 from planner.offers.move_costs import OFFERED, move_costs, pays_off_in_month, totals, unpriced_costs
-from planner.offers.phases import MIGRATION, is_needed
+from planner.offers.phases import MIGRATION
 from planner.offers.schema import MoveCost, Offer
 from planner.offers.task_dates import published_task_dates
 from planner.services.move_overview import is_from_vmware
@@ -231,8 +231,7 @@ def _offer_and_plans(
 def _as_designed(offer: Offer, plans: dict[str, Plan]) -> tuple[Offer, tuple[str, ...]]:
     """Return the offer for the current designs, and the prices that ``offer.best`` lacks."""
     language = LANGUAGES["en"]
-    phases = tuple(phase for phase in offer.phases or () if is_needed(phase, offer, plans))
-    offer = with_pieces(replace(offer, phases=offer.phases and phases), plans, language.texts)
+    offer = complete_offer(offer, plans, timezone.localdate(), language.texts)
     offer, open_prices = as_planned(offer, plans, language.texts)
     without_options = replace(offer, options=())  # so that no text starts with "Option A:"
     missing = [price for price in open_prices if price.key == offer.best]
