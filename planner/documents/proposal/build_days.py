@@ -5,9 +5,8 @@ from dataclasses import replace
 
 from planner.change_plan import change_plan
 from planner.change_plan.build_obstacle import build_obstacle
-from planner.change_plan.durations import MINUTES
-from planner.change_plan.kept_hosts.work import FailoverTests, ReuseHost
-from planner.change_plan.work import BUILD_KINDS, BuildCluster
+from planner.change_plan.new_cluster.from_hosts import build_minutes
+from planner.change_plan.work import BUILD_KINDS
 from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
 from planner.core.vms import total_load
@@ -22,7 +21,6 @@ from planner.offers.phases import lacks_days
 from planner.offers.schema import CHANGE_PLAN, ESTIMATE, Phase
 from planner.offers.stored_texts import clause_of
 
-TEST_MINUTES_PER_SITE = 180
 MINUTES_PER_VM = 30
 DESIGN_SHARE = 1 / 3  # of the time to build and test
 
@@ -33,7 +31,10 @@ def missing_days(phase: Phase, plans: Mapping[str, Plan]) -> dict[str, float]:
     for key, plan in plans.items():
         if not lacks_days(phase, key):
             continue
-        if (days := suggested_days(phase, plan)) is not None or (days := build_days(phase, plan)):
+        days = suggested_days(phase, plan)
+        if days is None:
+            days = build_days(phase, plan)
+        if days is not None:
             estimates[key] = days
     return estimates
 
@@ -58,31 +59,32 @@ def with_current_estimate(phase: Phase, plans: Mapping[str, Plan]) -> Phase:
     return replace(phase, days={**phase.days, **estimates})
 
 
-def build_days(phase: Phase, plan: Plan) -> float:
-    """Return a rough estimate for a standard phase of a new cluster, or 0 for any other."""
+def build_days(phase: Phase, plan: Plan) -> float | None:
+    """Return a rough estimate for a standard phase of a new cluster, or None for any other."""
     clusters = [cluster for _, cluster in clusters_of(plan) if not cluster.is_existing]
-    if any(map(build_obstacle, clusters)):
-        return 0
+    if not clusters or any(map(build_obstacle, clusters)):
+        return None
     match clause_of(phase.name):
         case Clause.DESIGN:
-            return as_days(sum(map(_build_minutes, clusters)) * DESIGN_SHARE)
+            return as_days(sum(map(build_minutes, clusters)) * DESIGN_SHARE)
         case Clause.BUILD:
-            return as_days(sum(map(_first_build_minutes, clusters)))
+            return as_days(sum(map(_billed_build_minutes, clusters)))
         case Clause.DEPLOYMENT | Clause.MIGRATION:  # for a plan without waves
-            return as_days(MINUTES_PER_VM * sum(total_load(cluster).vms for cluster in clusters))
+            vm_count = sum(total_load(cluster).vms for cluster in clusters)
+            return as_days(MINUTES_PER_VM * vm_count) if vm_count else None
         case Clause.HANDOVER:
             return HANDOVER_DAYS * len(clusters)
-    return 0
+    return None
 
 
 def double_billing_remarks(phases: Sequence[Phase], plans: Mapping[str, Plan]) -> Iterator[str]:
     """Point out stored days for a build that may still include the nodes that now join later."""
     for key, plan in plans.items():
-        if not any(_later_minutes(cluster) for _, cluster in clusters_of(plan)):
+        if not any(kept_hosts(cluster) for _, cluster in clusters_of(plan)):
             continue
         for phase in phases:
-            estimate = build_days(phase, plan)
-            if clause_of(phase.name) is Clause.BUILD and phase.days.get(key, 0) > estimate:
+            estimate = build_days(phase, plan) if clause_of(phase.name) is Clause.BUILD else None
+            if estimate is not None and phase.days.get(key, 0) > estimate:
                 yield (
                     f"Option {key} has more days for “{phase.name}” than the estimate of "
                     f"{estimate:g}. The hosts that join later count toward the migration, so make "
@@ -90,39 +92,8 @@ def double_billing_remarks(phases: Sequence[Phase], plans: Mapping[str, Plan]) -
                 )
 
 
-def _first_build_minutes(cluster: Plan) -> int:
-    minutes = _build_minutes(cluster) - _later_minutes(cluster) + _edited_minutes(cluster)
-    for task in change_plan(cluster).tasks if kept_hosts(cluster) else ():
-        if isinstance(task.work, BuildCluster) and task.work.converts_test_vm:
-            minutes += MINUTES["Convert a test VM"]
-    return max(0, minutes)
-
-
-def _later_minutes(cluster: Plan) -> int:
-    """Return the part of a build that is done between the waves, and billed with them."""
-    minutes = 0
-    for task in change_plan(cluster).tasks if kept_hosts(cluster) else ():
-        if isinstance(task.work, ReuseHost):
-            minutes += MINUTES["Install a new node"]
-        elif isinstance(task.work, FailoverTests) and task.work.is_for_second_node:
-            minutes += min(billed_minutes(task.unedited or task), TEST_MINUTES_PER_SITE)
-    return minutes
-
-
-def _edited_minutes(cluster: Plan) -> int:
-    """Return what edits add to a migration's build tasks, which is negative if others do some."""
-    minutes = 0
-    for task in change_plan(cluster).tasks if cluster.work.edits else ():
-        if task.kind in BUILD_KINDS and task.unedited:
-            minutes += billed_minutes(task) - billed_minutes(task.unedited)
-    return minutes
-
-
-def _build_minutes(cluster: Plan) -> int:
-    return (
-        MINUTES["Create a new cluster"]
-        + MINUTES["Install a new node"] * len(cluster.nodes)
-        + MINUTES["Install an array"] * len(cluster.storage.arrays)
-        + MINUTES["Install a switch"] * len(cluster.switches)
-        + TEST_MINUTES_PER_SITE * len({node.site for node in cluster.nodes})
-    )
+def _billed_build_minutes(cluster: Plan) -> int:
+    tasks = change_plan(cluster).tasks if cluster.has_tasks else ()
+    if not tasks:
+        return build_minutes(cluster)
+    return sum(billed_minutes(task) for task in tasks if task.kind in BUILD_KINDS)

@@ -81,7 +81,7 @@ def phase_visits(phase: Phase, plan: Plan, dates: ProjectDates | None = None) ->
 
 
 def _tasks_of_phase(phase: Phase, plan: Plan) -> Sequence[Task]:
-    """Return a phase's tasks. A migration's build is estimated like that of any new cluster."""
+    """Return a phase's tasks. Those of a migration's build are added up by ``build_days``."""
     match phase_clause(phase):
         case Clause.PREPARATION | Clause.PREPARED if plan.is_change:
             return change_plan(plan).tasks[: _preparation_count(plan)]
