@@ -58,7 +58,10 @@ class MissedDeadline:
                 return "Renew the subscription, or schedule the waves earlier."
             return "Renew the subscription, start earlier, or shorten the rollback period."
         if self.has_extended_updates:
-            return "Cover the gap with Extended Security Updates, or do the work earlier."
+            return (
+                "Do the work as early as possible. Extended Security Updates can cover the gap, "
+                "but require Software Assurance or subscription licenses."
+            )
         return "Do the work as early as possible, because security updates end with the support."
 
 

@@ -101,7 +101,7 @@ def _with_least_sizes(today: Plan, target: Plan, kept: Collection[Volume]) -> Pl
 def space_assumptions(today: Plan, target: Plan, kept: Collection[Volume]) -> Iterator[str]:
     for space in _shared_spaces(today, with_interim_volumes(today, target, kept), kept):
         if not space.missing_gib and not (space.is_known and space.new_gib):
-            amount = gib(space.new_gib) if space.new_gib else "enough space"
+            amount = f"at least {gib(space.new_gib)}" if space.new_gib else "enough space"
             yield f"{space.array} has {amount} unallocated for the new volumes."
 
 

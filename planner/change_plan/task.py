@@ -53,6 +53,7 @@ class Task:
     subject: str
     title: str
     summary: str
+    client_summary: str = ""  # The summary again, if part of it is only for the consultant
     before: Plan = field(repr=False)
     after: Plan = field(repr=False)
     minutes: int

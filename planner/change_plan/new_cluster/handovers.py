@@ -73,7 +73,7 @@ def with_space_to_avoid_outage(
     for task in tasks:
         if task is first and missing:
             remedy = f"With {amounts}, the VMs could be copied while they run."
-            yield replace(task, summary=f"{task.summary} {remedy}")
+            yield replace(task, summary=f"{task.summary} {remedy}", client_summary=task.summary)
         else:
             yield task
 

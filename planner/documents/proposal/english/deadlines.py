@@ -73,10 +73,7 @@ def summarize_support_gap(deadline: MissedDeadline, today: datetime.date) -> str
     period = f"for {_gap_length(deadline)} after {date(deadline.last_day)}"
     if deadline.last_day < today:
         period = f"until the {deadline.upgrade or 'work'} ends on {date(deadline.needed_until)}"
-    text = f"Your current servers will run without regular security updates {period}"
-    if deadline.has_extended_updates:
-        text += ". You can buy Extended Security Updates to cover that time"
-    return f"{text}."
+    return f"Your current servers will run without regular security updates {period}."
 
 
 def _gap_length(deadline: MissedDeadline) -> str:

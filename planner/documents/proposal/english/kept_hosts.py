@@ -4,8 +4,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.kept_hosts.periods import count_unprotected_vms, joined_periods
-from planner.change_plan.kept_hosts.work import EmptyHost, EnableCompatibility, ReuseHost
-from planner.change_plan.model import task_numbers
+from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.work import BuildCluster
 from planner.core.formatting import and_list, date
 from planner.core.kept_hosts import existing_hosts, kept_hosts, other_nodes
@@ -93,7 +92,10 @@ def _failover(cluster: ClusterWork) -> str:
     times = and_list(dict.fromkeys(_when(period.tasks) for period in periods))
     vm_count = count_unprotected_vms(periods)
     affected = f"up to {vms(vm_count)}" if vm_count > 1 else "one VM"
-    return f"Unlike today, there is no failover for {affected} {times}. {consequence}"
+    return (
+        f"Unlike today, there is no failover for {affected} {times}. {consequence} "
+        "New servers would shorten or avoid that period."
+    )
 
 
 def _when(tasks: Sequence[Task]) -> str:
@@ -102,26 +104,12 @@ def _when(tasks: Sequence[Task]) -> str:
 
 
 def _no_return(cluster: ClusterWork) -> str:
-    change = cluster.change
-    task = change.point_of_no_return
+    task = cluster.change.point_of_no_return
     if task is None:
         return ""
-    action, result = "erase the remaining hosts", "no VM can return"
-    if isinstance(task.work, EnableCompatibility):
-        action, result = "upgrade the VMs' virtual hardware", "they can no longer return"
-    elif task.key != (change.last_host_task or task).key:
-        action = "erase a server that a full rollback needs"
-        result = "the VMs can no longer all return"
-    elif isinstance(task.work, ReuseHost):
-        is_only_host = len(existing_hosts(cluster.plan)) == 1
-        action = "erase your existing server" if is_only_host else "erase the last existing host"
-    first = next(task for task in change.tasks if isinstance(task.work, EmptyHost | ReuseHost))
-    start = ""
-    if first.number < task.number:
-        start = f"We take the first server off your current platform on {date(first.starts_on)}. "
     return (
-        f"{start}On {date(task.starts_on)} ({task_numbers([task])}), with your approval, we "
-        f"{action}. From then on, {result} to {'that' if start else 'your current'} platform."
+        f"You can return all VMs to your current platform until {date(task.starts_on)}, and we "
+        "continue past that point only with your approval."
     )
 
 

@@ -218,7 +218,7 @@ def _effect(task: Task) -> str:
 
 def _scope_of(task: Task) -> str:
     """Return a task's summary if it says what the client gets, rather than how to do the work."""
-    return "" if task.kind in INSTRUCTIONS else task.summary
+    return "" if task.kind in INSTRUCTIONS else task.client_summary or task.summary
 
 
 def _affected_vms(work: ChangePlan, task: Task) -> str:

@@ -13,7 +13,7 @@ from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.timetable import date_range
 from planner.change_plan.upgrade_summary import describe_rounds
 from planner.change_plan.work import BuildCluster, Kind, RetireHosts, VisitNode
-from planner.core.formatting import date, hours
+from planner.core.formatting import MONTHS, and_list, date, hours
 from planner.core.grouping import by_key
 from planner.core.maintenance_window import WEEKDAYS
 from planner.documents.content.document import NO_BREAK
@@ -21,6 +21,7 @@ from planner.documents.proposal.english.words import count_with_noun, sentence, 
 from planner.documents.proposal.work_periods import Tasks, outage_minutes, outages
 
 MAX_PHRASES = 3
+MAX_OUTAGE_DAYS = 8
 PHRASES: dict[Kind, str] = {
     "repair": "Make the repairs",
     "prepare": "Check your setup and backups",
@@ -162,11 +163,25 @@ def _describe_outages(tasks: Tasks) -> Iterator[str]:
         total = _duration(sum(map(outage_minutes, tasks)))
         yield f"{count}, totaling {total}. In the longest, {_outage(longest)}."
     else:
-        yield f"{count}. In the longest, on {date(longest.starts_on)}, {_outage(longest)}."
+        yield f"{count}, {_outage_days(tasks)}."
+        yield f"In the longest, on {_day(longest)}, {_outage(longest)}."
     is_named = longest.downtime == "all" and all(map(outage_minutes, tasks))
     if full_stops and not is_named:
         worst = max(full_stops, key=outage_minutes)
-        yield f"On {date(worst.starts_on)}, {_outage(worst)}."
+        yield f"On {_day(worst)}, {_outage(worst)}."
+
+
+def _outage_days(tasks: Tasks) -> str:
+    days = dict.fromkeys(map(_day, tasks))
+    return (
+        f"on {and_list(days)}" if len(days) <= MAX_OUTAGE_DAYS else f"from {describe_dates(tasks)}"
+    )
+
+
+def _day(task: Task) -> str:
+    """Return a task's first day without the year, which the period around it gives."""
+    day = task.starts_on
+    return f"{day.day} {MONTHS[day.month - 1]}" if day else "a day to be agreed"
 
 
 def _outage(task: Task) -> str:
