@@ -32,6 +32,16 @@ def follow_currency(
     if not (before.currency or after.tax_name):  # A team's first offer starts without a currency.
         tax_name = suggested_tax_name(company_of(row.team), after.currency, before)
         after = replace(after, tax_name=tax_name)
+    lines = _follow_lines(before, after)
+    rates = _follow_rates(before, lines.offer, row)
+    return CurrencyChange(
+        with_known_prices(rates.offer, row.team, entered),
+        lines.has_cleared_prices or rates.has_cleared_prices,
+        lines.has_unconverted_prices or rates.has_unconverted_prices,
+    )
+
+
+def _follow_lines(before: Offer, after: Offer) -> CurrencyChange:
     former_amounts = {(line.name, line.unit_price_cents) for line in before.prices or ()}
     has_cleared_prices = has_unconverted_prices = False
     lines = []
@@ -44,25 +54,20 @@ def follow_currency(
         lines.append(line)
         if line.unit_price_cents and (line.name, line.unit_price_cents) in former_amounts:
             has_unconverted_prices = True
-
-    day_rate, after_hours_rate = after.day_rate_cents, after.after_hours_rate_cents
-    if day_rate and day_rate == before.day_rate_cents:
-        if before.currency and day_rate in known_day_rates(row, before.currency):
-            day_rate = next(known_day_rates(row, after.currency), None)
-            if after_hours_rate == before.after_hours_rate_cents:
-                after_hours_rate = None
-            has_cleared_prices = True
-        else:
-            has_unconverted_prices = True
-
-    if after_hours_rate and after_hours_rate == before.after_hours_rate_cents:
-        has_unconverted_prices = True
-
-    offer = replace(
-        after,
-        prices=after.prices and tuple(lines),
-        day_rate_cents=day_rate,
-        after_hours_rate_cents=after_hours_rate,
-    )
-    offer = with_known_prices(offer, row.team, entered)
+    offer = replace(after, prices=after.prices and tuple(lines))
     return CurrencyChange(offer, has_cleared_prices, has_unconverted_prices)
+
+
+def _follow_rates(before: Offer, after: Offer, row: PlanRow) -> CurrencyChange:
+    """Look up a remembered day rate again, and clear the night rate that came with it."""
+    day_rate, night_rate = after.day_rate_cents, after.after_hours_rate_cents
+    keeps_day_rate = bool(day_rate) and day_rate == before.day_rate_cents
+    keeps_night_rate = bool(night_rate) and night_rate == before.after_hours_rate_cents
+    if keeps_day_rate and before.currency and day_rate in known_day_rates(row, before.currency):
+        offer = replace(
+            after,
+            day_rate_cents=next(known_day_rates(row, after.currency or ""), None),
+            after_hours_rate_cents=None if keeps_night_rate else night_rate,
+        )
+        return CurrencyChange(offer, has_cleared_prices=True)
+    return CurrencyChange(after, has_unconverted_prices=keeps_day_rate or keeps_night_rate)
