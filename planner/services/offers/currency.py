@@ -60,7 +60,7 @@ def _follow_lines(before: Offer, after: Offer) -> CurrencyChange:
 
 def _follow_rates(before: Offer, after: Offer, row: PlanRow) -> CurrencyChange:
     """Look up a remembered day rate again, and clear the night rate that came with it."""
-    day_rate, night_rate = after.day_rate_cents, after.after_hours_rate_cents
+    day_rate, night_rate = after.day_rate_cents or 0, after.after_hours_rate_cents
     keeps_day_rate = bool(day_rate) and day_rate == before.day_rate_cents
     keeps_night_rate = bool(night_rate) and night_rate == before.after_hours_rate_cents
     if keeps_day_rate and before.currency and day_rate in known_day_rates(row, before.currency):
