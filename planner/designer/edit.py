@@ -141,7 +141,7 @@ class Edit:
         part = self._after_index[names[:-1]]
         if part is None:  # A stage has added this part.
             _check_spelling(pattern_of(Plan, names))
-            return True
+            return not self._is_copy_of_entered_size(names)
         if self._is_size_of_kept_host(names):
             return False
         if getattr(part, names[-1]) in UNSET:
@@ -237,6 +237,12 @@ class Edit:
         if pattern not in self._patterns_with_assumed_values:
             return False
         return self.is_new(*names[:-1])
+
+    def _is_copy_of_entered_size(self, names: Names) -> bool:
+        nodes = self.after.nodes
+        if not nodes or HARDWARE_BY_SIZE_FIELD.get(pattern_of(Plan, names)) != "nodes/*":
+            return False
+        return all(self.is_entered("nodes", node.name, *names[2:]) for node in nodes)
 
     def _is_size_of_kept_host(self, names: Names) -> bool:
         """Return whether this is a kept host's size, which the designer must never guess."""

@@ -40,6 +40,8 @@ def test_small_workload_gets_a_pair_that_follows_later_answers():
     assert len(pair.nodes) == 2
     assert len(answered(pair, memory_gib=512).nodes) == 2
     assert len(answered(pair, witness="none").nodes) == 3
+    grown = answered(answered(pair, memory_gib=512), witness="none")
+    assert [node.memory_gib for node in grown.nodes] == [512] * 3
     small = answered(pair, memory_gib=128)
     assert len(small.nodes) == 3
     assert len(answered(small, memory_gib=None).nodes) == 2
