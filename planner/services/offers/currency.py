@@ -29,9 +29,9 @@ def follow_currency(
     """Look up the remembered prices again if an edit changes the currency. Typed ones stay."""
     if not after.currency or after.currency == before.currency:
         return CurrencyChange(after)
-    if not (before.currency or after.tax_name):  # A team's first offer starts without a currency.
-        tax_name = suggested_tax_name(company_of(row.team), after.currency, before)
-        after = replace(after, tax_name=tax_name)
+    company = company_of(row.team)
+    if after.tax_name == before.tax_name == suggested_tax_name(company, before.currency):
+        after = replace(after, tax_name=suggested_tax_name(company, after.currency))
     lines = _follow_lines(before, after)
     rates = _follow_rates(before, lines.offer, row)
     return CurrencyChange(

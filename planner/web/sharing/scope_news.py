@@ -10,7 +10,7 @@ TERMS = {
     "payments": "payment",
     "payment_days": "payment",
     "vat_percent": "tax",
-    "tax_on": "tax",
+    "taxes_only_goods": "tax",
     "hardware_support_years": "hardware support",
     "support": "support",
     "liability": "liability",

@@ -281,14 +281,8 @@ def test_pdf_agrees_and_keeps_the_tax_name_as_text():
     assert_proposal_agrees(text, Bill(offer))
 
 
-def test_tax_name_with_braces_is_refused_or_can_be_published():
-    offer, prepared = migration_proposal(0, tax_name="{state} tax")
-    try:
-        offer_json.loads(offer_json.dumps(offer))
-    except offer_json.InvalidOfferError as error:
-        if [fault.place for fault in error.errors] == ["tax_name"]:
-            return
-        raise
+def test_tax_name_with_braces_can_be_published():
+    _, prepared = migration_proposal(0, tax_name="{state} tax")
 
     published = offer_json.dumps(offer_to_publish(prepared.proposal))
 
