@@ -75,9 +75,9 @@ REFUSALS = {
     ),
     "full array": (
         lambda: esxi(array_free="3 TB"),
-        "SAN01 is 2.8 TB short",
+        "SAN01 is 473 GiB short",
         lambda: [
-            esxi(array_free="5.8 TB"),
+            esxi(array_free="3.5 TB"),
             edited(esxi(array_free="3 TB"), EXPANSION),
             edited(esxi(array_free="3 TB"), {f"{ARRAY}/owned": False}),
         ],
@@ -89,7 +89,7 @@ REFUSALS = {
     ),
     "small array with unknown free space": (
         lambda: esxi(array_free=None, storage="iSCSI, 2 TB"),
-        "at least 3.8 TB short",
+        "at least 3.5 TB short",
         lambda: [esxi(array_free=None)],
     ),
     "volumes smaller than the data": (

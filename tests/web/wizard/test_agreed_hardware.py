@@ -68,7 +68,7 @@ def test_review_reports_the_shortfall_and_offers_larger_servers(web, build, alic
     assert review.response.context["review"]["summary"].findings.new_levels
     review.submit("Apply and resize")
 
-    assert hardware(now(row))["memory"] == {192}
+    assert hardware(now(row))["memory"] == {384}
     assert held_back(reloaded(row), alice) is None
 
 
@@ -78,7 +78,7 @@ def test_new_option_is_sized_for_its_workload(web, build):
     more_vms(web, row).submit("Save as option")
 
     memory = {key: hardware(now(option))["memory"] for key, option in plans_of(row).items()}
-    assert memory == {"A": {128}, "B": {192}}
+    assert memory == {"A": {192}, "B": {384}}
 
 
 @pytest.mark.parametrize(
@@ -92,7 +92,7 @@ def test_new_option_is_sized_for_its_workload(web, build):
     ],
 )
 def test_answer_changes_only_its_own_hardware(web, build, step, answer, changed):
-    row = build()
+    row = build(vms="App: 24 x 4/8/100; SQL: 2 x 4/32/400")  # too many for two nodes
     before = hardware(now(row))
 
     open_step(web, row, step).apply(**answer)

@@ -36,11 +36,11 @@ def sentences(before, after):
             ],
         ),
         (
-            {"nodes": 2},
+            {"nodes": 2, "storage": "iSCSI, 9 TB"},
             [
                 "Remove 1 server (HV03).",
-                "Reduce the usable capacity of the storage array from 12.1 TB (11,264 GiB) to "
-                "11 TB (10,240 GiB).",
+                "Reduce the usable capacity of the storage array from 10 TB (9,313 GiB) to "
+                "9 TB (8,381 GiB).",
                 "Remove 2 * 16-core licenses for Windows Server 2025 Datacenter.",
             ],
         ),
@@ -49,15 +49,15 @@ def sentences(before, after):
             [
                 "Replace the NICs in each of the 3 servers: 4 * 25 Gbit/s iWARP instead of "
                 "4 * 25 Gbit/s.",
-                "Add 15 drives: 5 * 3.84 TB NVMe in each of the 3 servers.",
-                "Remove 1 storage array (iSCSI, 12.1 TB usable).",
+                "Add 12 drives: 4 * 3.84 TB NVMe in each of the 3 servers.",
+                "Remove 1 storage array (iSCSI, 10 TB usable).",
             ],
         ),
         (
             {"storage": "SMB"},
             [
-                "Replace 1 storage array (iSCSI, 12.1 TB usable) with 1 file server "
-                "(SMB 3, 12.1 TB usable)."
+                "Replace 1 storage array (iSCSI, 10 TB usable) with 1 file server "
+                "(SMB 3, 10 TB usable)."
             ],
         ),
         (

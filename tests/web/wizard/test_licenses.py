@@ -45,7 +45,8 @@ class TestNodesStep:
         assert now(row).licenses == OwnedLicenses(**ANSWER)
         assert now(row).nodes == cluster("2025").nodes
         page = open_step(web, row, "nodes")
-        assert "needs 72 cores of Datacenter, and 8 are ordered" in summary(page)
+        assert "needs 72 cores of Datacenter" in summary(page)
+        assert "With the client's licenses, 8 cores are ordered." in summary(page)
         page.apply(license_kind="")
         assert (now(row).licenses, now(row).edition) == (None, "standard")
 
