@@ -96,6 +96,7 @@
     }
     if (elt.id === "answers") {
       // Judging is no press of the button that was used last.
+      event.detail.path = elt.getAttribute("hx-post");
       [...elt.elements].filter((each) => each.type === "submit").forEach((each) => { delete parameters[each.name]; });
     }
     if (elt.id !== "talk" || !at) {
