@@ -77,7 +77,8 @@ def test_many_waves_are_summarized_with_the_longest_outage():
         task.key for task in change.tasks
     ]
     length = hours(longest.downtime_minutes / 60)
-    assert plain(f"{date(longest.starts_on)}, one VM stops for about {length}") in text
+    day = longest.starts_on
+    assert plain(f"longest, on {day.day} {day:%B}, one VM stops for about {length}") in text
 
 
 @pytest.mark.parametrize(
@@ -108,7 +109,9 @@ def test_replacement_explains_the_age_the_gap_in_updates_and_the_higher_load():
     assert first_table(page.effects)["Age of the servers"][0] == "Technology from 2014"
     assert "instead of 56. Fewer cores need fewer" in text_of(*page.effects)
     assert "The same as today" not in text_of(*page.effects)
-    assert "weeks after 12 January 2027. You can buy Extended" in plain(text_of(*page.schedule))
+    schedule = plain(text_of(*page.schedule))
+    assert "weeks after 12 January 2027." in schedule
+    assert "Extended Security Updates" not in schedule  # Not every client can buy them.
 
 
 def test_points_to_check_are_a_list():
