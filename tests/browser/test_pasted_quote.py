@@ -10,6 +10,7 @@ from tests.support.builders import example
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 
+@pytest.mark.parametrize("page", ["script"], indirect=True)
 def test_preview_never_goes_to_the_address_of_the_paste_button(page, team, alice):
     row = create_plan(team=team, plan=example("iscsi-2node-2025"), by=alice)
     create_first_offer(row=row, by=alice, for_editor=True)
