@@ -236,7 +236,7 @@ def test_only_open_questions_take_a_summary_to_a_second_page(setter, paper):
 
         questions = open_questions(check(plan))
         caption = f"{len(questions)} open questions"
-        assert caption in first or second.startswith(caption)
+        assert caption in first or second.startswith(f"Approval {caption}")
         assert second.index(questions[-1].text) < second.lower().index("approved by")
 
 
