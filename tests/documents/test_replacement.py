@@ -192,7 +192,7 @@ def test_handover_needs_free_space_for_every_lun_that_the_build_creates():
     plan = replacement("handover")
     needed_gib = sum(volume.size_gib for volume in built_plan(plan).storage.volumes)
 
-    assert re.search(rf"has {needed_gib:g}\sGiB unallocated", text_of(plan))
+    assert re.search(rf"has at least {needed_gib:g}\sGiB unallocated", text_of(plan))
 
 
 def test_handover_leaves_the_start_action_in_the_configuration_that_moves():
