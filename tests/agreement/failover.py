@@ -22,7 +22,8 @@ def from_changes(changes):
     return {
         "days": _days_in(periods),
         "as_today": all(period["as_today"] for period in periods),
-        "no_return": (task["number"], task["starts_on"]),
+        "no_return_task": task["number"],
+        "no_return_on": task["starts_on"],
     }
 
 
@@ -32,7 +33,8 @@ def from_text(text):
     return {
         "days": _days_in(days(dates) for dates, _ in periods),
         "as_today": any("today" in ending for _, ending in periods),
-        "no_return": (int(number), days(when)["starts_on"]),
+        "no_return_task": int(number),
+        "no_return_on": days(when)["starts_on"],
     }
 
 
@@ -43,9 +45,9 @@ def from_proposal(text, project_start):
     is_as_today = "As is the case today" in sentence
     if is_as_today:
         periods[0]["starts_on"] = project_start
-    when, number = re.search(r"On ([^.]*) \(task (\d+)\), with your approval", plain(text)).groups()
+    when = re.search(r"Before ([^.]*), you can return all VMs", plain(text))[1]
     return {
         "days": _days_in(periods),
         "as_today": is_as_today,
-        "no_return": (int(number), days(when)["starts_on"]),
+        "no_return_on": days(when)["starts_on"],
     }

@@ -75,7 +75,11 @@ def failover_by_output(job):
         "calendar file": job.calendar.decode().replace("\r\n ", "").replace("\\,", ","),
         "build plan": " ".join(texts_of(job.document)),
     }
-    outputs = {name: failover.from_text(text) for name, text in texts.items()}
+    return {name: failover.from_text(text) for name, text in texts.items()}
+
+
+def failover_in_proposal(job):
+    outputs = {}
     start = job.changes["tasks"][0]["starts_on"]
     for name, index in (("first page", 0), ("order form", -1)):
         text = " ".join(texts_of(job.proposal.sections[index].body))
@@ -146,5 +150,8 @@ def test_all_outputs_agree_on_kept_hosts(site, seed, team, alice, sign_in):
     job = Outputs(sign_in(alice), a_job_with_kept_hosts(site, seed, team, alice), alice)
 
     check_waves_and_bill(job)
+    expected = failover.from_changes(job.changes)
     outputs = failover_by_output(job)
-    assert outputs == dict.fromkeys(outputs, failover.from_changes(job.changes))
+    assert outputs == dict.fromkeys(outputs, expected)
+    del expected["no_return_task"]  # The client reads only the date.
+    assert failover_in_proposal(job) == {"first page": expected, "order form": expected}
