@@ -15,7 +15,7 @@ import pytest
 from django.test import Client
 
 from planner import plan_json
-from planner.core.baseline import start_change
+from planner.core.baseline import start_change, without_baseline
 from planner.core.paths import map_parts
 from planner.core.purchase_marking import with_upgrades_marked
 from planner.documents.chapters.summary_tables import purchase_table
@@ -296,7 +296,8 @@ def test_kept_plus_bought_equals_planned(web, team, alice, is_running, seed):
 
 @for_any_cluster(200)
 def test_advice_for_any_running_cluster_is_what_gets_ordered(seed):
-    today = replace(any_cluster(seed), scenario="existing_cluster")
+    delivered = without_baseline(any_cluster(seed))
+    today = replace(delivered, scenario="existing_cluster")
 
     plan = plan_json.loads(plan_json.dumps(checked_advice(today)))
 
