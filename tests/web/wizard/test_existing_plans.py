@@ -72,7 +72,8 @@ def test_one_change_per_step_takes_effect_and_changes_nothing_else(web, store, n
     page = open_step(web, row, "project")
     for step in STEPS:
         typed, expected = changes(page, now(row))
-        page = page.apply(**typed)
+        # The next page would search for the recommended changes, which have their own tests.
+        page = page.apply("Back" if step == STEPS[-1] else "", **typed)
         assert now(row) == expected, step
 
 
