@@ -73,7 +73,7 @@ def test_known_processor_gives_the_size_whatever_the_workload(server, expected):
 def test_licenses_follow_the_named_processor():
     plan = quick_start({"server": "Intel Xeon Gold 6548Y+"})
 
-    assert sum(single_licenses(plan).values()) == 192
+    assert sum(single_licenses(plan).values()) == 3 * 32
 
 
 def test_too_small_processor_is_a_finding():
@@ -112,7 +112,7 @@ def test_unknown_server_leaves_the_number_of_its_named_processors_open():
 
 
 def test_sockets_follow_each_change_of_the_server():
-    plan = quick_start({"server": "EPYC 9254"})
+    plan = quick_start({"server": "EPYC 9254", "nodes": 3, "vms": "80 x 4/8/100"})
     sockets = []
     for model in ("F100", "PowerEdge R7625", "F100", "PowerEdge R6615", "F100", None):
         plan = edited(plan, "nodes/*/model", model)
@@ -123,6 +123,8 @@ def test_sockets_follow_each_change_of_the_server():
 
 def test_stored_plan_keeps_its_assumed_sockets_but_asks_about_them():
     stored = with_value(quick_start({"server": "EPYC 9254"}), "nodes/*/model", "F100")
+    for pattern in ("nodes/*/processor/sockets", "nodes/*/numa_nodes"):
+        stored = with_value(stored, pattern, 2)
 
     plan = edited(stored, "vms/*/vcpus", 8)
 
@@ -152,7 +154,7 @@ def test_processor_text_can_settle_the_sockets(processor, sockets):
 
 @pytest.mark.parametrize("server", ["Dell R660 *3", "Dell R660 Xeon Gold 6430 \u00d73"])
 def test_count_that_may_be_of_servers_is_questioned(server):
-    plan, warnings = designed(server=server)
+    plan, warnings = designed(server=server, nodes=3, vms="80 x 4/8/100")
 
     assert (size(plan)[0], len(warnings)) == (2, 1)
 
