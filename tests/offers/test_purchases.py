@@ -119,13 +119,13 @@ def test_copied_device_is_new(is_running, spec, item):
     assert ordered(with_copies(client_hardware(is_running), spec, 0))[item] == 1
 
 
-@for_both_jobs
 @pytest.mark.parametrize(
-    ("answers", "expected"),
+    ("is_running", "answers", "expected"),
     [
-        ({"storage": "storage_spaces_direct", "drives": (6, 3576)}, {"Drive": 18}),
-        ({"storage": "fibre_channel"}, {"Fibre Channel HBA": 6, "Host interface upgrade": 1}),
-        ({"storage": "smb"}, {"File server": 1}),
+        (True, {"storage": "storage_spaces_direct", "drives": (6, 3576)}, {"Drive": 18}),
+        (True, {"storage": "fibre_channel"}, {"Fibre Channel HBA": 6, "Host interface upgrade": 1}),
+        (True, {"storage": "smb"}, {"File server": 1}),
+        (False, {"storage": "storage_spaces_direct"}, {"Drive": 12}),
     ],
 )
 def test_hardware_for_another_storage_type_is_bought(is_running, answers, expected):
@@ -133,6 +133,21 @@ def test_hardware_for_another_storage_type_is_bought(is_running, answers, expect
 
     assert ordered(plan).items() >= expected.items()
     assert described_devices(plan) <= described_devices(client_hardware(is_running))
+    assert ordered(answered(plan, node_names=("SRV1",))) == ordered(plan)
+
+
+@pytest.mark.parametrize(
+    ("answers", "items"),
+    [
+        ({"storage": "storage_spaces_direct", "drives": (6, 3576)}, set()),
+        ({"storage": "fibre_channel"}, {"Fibre Channel switch", "Fibre Channel cable"}),
+        ({"storage": "smb"}, set()),
+    ],
+)
+def test_another_storage_type_corrects_what_the_client_owns_for_a_new_cluster(answers, items):
+    plan = answered(client_hardware(is_running=False), **answers)
+
+    assert set(ordered(plan)) == {"Licenses", *items}
     assert ordered(answered(plan, node_names=("SRV1",))) == ordered(plan)
 
 

@@ -95,7 +95,7 @@ def test_summary_states_the_sizes_of_the_array_and_the_cables():
     lines = with_cables_combined(purchases(quick_start({})))
 
     assert {
-        "Storage array (12.1 TB usable, 2 controllers, 4 iSCSI ports at 25 Gbit/s)",
+        "Storage array (10 TB usable, 2 controllers, 4 iSCSI ports at 25 Gbit/s)",
         "Ethernet cable (18 at 25 Gbit/s, 3 at 1 Gbit/s and 2 at a speed to be confirmed)",
     } <= {line.item.replace("\u202f", " ") for line in lines}
 
