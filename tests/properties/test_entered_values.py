@@ -2,7 +2,7 @@
 
 from planner.core.assumptions import assumed_fields, confirm
 from planner.core.baseline import is_other_storage
-from planner.core.paths import values_at
+from planner.core.paths import find_value, values_at
 from planner.designer.design import as_entered, design
 from tests.designer.test_any_edit import ACTIONS, fewer_nodes, fewer_switches, overwritten, storage
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
@@ -15,6 +15,12 @@ LOST_WITH_REMOVED_ITEM = {
 }
 
 
+def is_canceled_order(value, plan):
+    """Return whether a purchase mark went with an HBA or drives that are no longer needed."""
+    is_mark = value.field in ("nodes/*/hbas/*/owned", "nodes/*/drives/*/owned")
+    return is_mark and value.old is False and find_value(plan, value.names[:-1]) is None
+
+
 @for_any_cluster(200)
 def test_grid_edit_keeps_entered_values(seed):
     plan = any_cluster(seed)
@@ -25,7 +31,12 @@ def test_grid_edit_keeps_entered_values(seed):
     for choose_action in ACTIONS:
         if edited_plan := choose_action(plan, random).edited:
             entered_plan = as_entered(plan, edited_plan)
-            lost_values = overwritten(entered_plan, design(plan, entered_plan))
+            designed = design(plan, entered_plan)
+            lost_values = [
+                value
+                for value in overwritten(entered_plan, designed)
+                if not is_canceled_order(value, designed)
+            ]
 
             if is_other_storage(plan.storage.type, edited_plan.storage.type):
                 # The client's array cannot become a file server, so the new device is bought.
