@@ -122,10 +122,11 @@ def test_migration_asks_for_the_free_space_of_a_kept_array():
 def test_shortfall_on_a_kept_array_is_a_risk_that_an_expansion_resolves(free_gib):
     plan = enter(migration(), ARRAY, free_gib=free_gib)
     (space,) = array_spaces(plan)
+    until_vmware_is_retired = {"space.volume-without-reserve": "advice"}
 
-    assert levels(plan) == {SHORT: "risk"}
+    assert levels(plan) == {SHORT: "risk"} | until_vmware_is_retired
     assert space.spare_gib == free_gib - space.volumes_gib
-    assert levels(recommend(plan).plan) == {}
+    assert levels(recommend(plan).plan) == until_vmware_is_retired
 
 
 def test_suggested_volumes_fit_into_the_free_space():
