@@ -33,8 +33,10 @@ def enter_prices(page):
     in.
     """
     filled = {"[name=currency]": "EUR", "[name='days-2-A']": "4", "[name=day_rate]": "1,000"}
-    for field in page.locator("tr.is-open input:not([name^=owned])").all():
-        field.fill("1,000")
+    required = page.locator(".prices > tbody", has_not_text="Excluded unless you enter a price")
+    for field in required.locator(".unit-price input[name^=price]").all():
+        if not field.input_value():
+            field.fill("1,000")
     for name, text in filled.items():
         page.fill(name, text)
 
@@ -48,7 +50,7 @@ def test_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
     press(page, page.get_by_role("button", name="Create proposal"))
 
     enter_prices(page)
-    page.locator("#total-A .sum:not(.open)").wait_for()  # totals and preview update live
+    page.locator("#total-A .sum", has_not_text="Not priced").wait_for()  # updates live
     total = page.locator("#total-A .sum").inner_text()
     pages = page.frame_locator("#pages")
     pages.get_by_text("Fixed price excluding VAT").wait_for()
