@@ -138,6 +138,8 @@ def test_edits_stay_in_place_through_design_changes_and_publishing(page, team, a
     use(page, "button", re.compile("^Save"))
     change_answer(page, row, "nodes", "Server 1 memory", "512")
     change_answer(page, row, "addresses", "Node names", "NW-HV1, NW-WEST")
+    page.goto(reverse("plan-proposal-passages", args=[row.code]))
+    use(page, "button", "Keep my edit")  # The design has changed the suggested opening.
     page.goto(publish(page, row))
 
     proposals = [page.get_by_role("main").text_content()]
