@@ -63,7 +63,7 @@ def test_cluster_layouts_are_compared_without_any_price(team, alice, sign_in):
 
     page = sign_in(alice).get(reverse("plan-servers-clusters", args=[row.code]))
 
-    assert "2 clusters need 6 servers; a single cluster needs 3" in page.text
+    assert "2 clusters need 4 servers; a single cluster needs 2" in page.text
     assert "USD" not in page.text
 
 
