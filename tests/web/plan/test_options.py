@@ -182,7 +182,7 @@ def test_accepted_prices_ignore_later_changes_to_draft_offer(sign_in, alice, pro
     for page in pages:
         assert [each.price for each in page.context["options"]] == ["7", "14"]
         assert [each.state for each in page.context["options"]] == ["Not chosen", "Accepted"]
-        assert re.search(r"was accepted \(option B, (\w+ )?14 excluding VAT\)", page.text)
+        assert re.search(r"was accepted \(option B, (\w+ )?14 excluding tax\)", page.text)
     assert [bool(page.context["track"]) for page in pages] == [False, True]
 
 
