@@ -107,7 +107,7 @@ def _default_dates(draft: Draft, defaults: set[str]) -> Iterator[str]:
 def low_night_rate(draft: Draft, row: PlanRow) -> Iterator[Hurdle]:
     if has_low_night_rate(draft.offer):
         yield Hurdle(
-            "The night and weekend rate is below the day rate. It is the full price of a day, and "
+            "The night and weekend rate is below the day rate. It is a full daily rate, and "
             "not a factor or a surcharge.",
             f"{reverse('plan-proposal-edit-prices', args=[row.code])}#id_after_hours_rate",
             "Edit the rate",
