@@ -118,17 +118,17 @@ def test_project_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_o
     sent = form_data(web.post(url, follow=True)) | {"currency": "EUR", "day_rate": "1000"}
     web.post(url, sent)
     assert state(web, row) == ("Action required", "Draft", "Enter 5 missing prices")
-    assert price(web) == ("Price excluding VAT", "not priced")
+    assert price(web) == ("Price excluding tax", "not priced")
     sent = form_data(web.get(url))
     prices = dict.fromkeys(price_names(sent), "1000")
     web.post(url, sent | prices | {"days-2-A": "9"})
     assert state(web, row) == ("Action required", "Draft", "Send the proposal to Contoso")
 
     (total,) = (each.total for each in web.get(url).context["table"].totals)
-    assert price(web) == ("EUR excluding VAT", total)
+    assert price(web) == ("EUR excluding tax", total)
 
     until = release(row).valid_until
-    assert price(web) == ("EUR excluding VAT", total)
+    assert price(web) == ("EUR excluding tax", total)
     waits = ("Waiting on Contoso", "Sent", f"Decision from Contoso due by {until:%-d %B %Y}")
     assert state(web, row) == ("Action required", "Draft", "Send proposal version 1 to Contoso")
 
