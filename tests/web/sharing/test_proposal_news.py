@@ -35,7 +35,7 @@ def news(old, new):
         ("support", "Weekdays only.", "support"),
         ("governing_law", "Irish law", "governing law"),
         ("hardware_support_years", 3, "hardware support"),
-        ("vat_percent", 20, "VAT"),
+        ("vat_percent", 20, "tax"),
     ],
 )
 def test_addition_and_removal_are_both_listed(field, value, expected):
