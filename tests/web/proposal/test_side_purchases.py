@@ -44,7 +44,7 @@ def test_purchase_is_excluded_until_it_is_priced_and_can_then_be_renamed(save, r
     (line,) = (line for line in offer.prices if line.name == "Patch leads")
     assert total(offer, "A") == before + 2500 * line.quantity["A"]
     assert EXCLUDED not in page.text
-    assert "purchase-cables" not in form_data(page)
+    assert form_data(page)["purchase-cables"] == ["25"]
 
 
 def ordered_cables(plan):
