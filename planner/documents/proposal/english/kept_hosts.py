@@ -108,7 +108,7 @@ def _no_return(cluster: ClusterWork) -> str:
     if task is None:
         return ""
     return (
-        f"Before {date(task.starts_on)}, you can return all VMs to your current platform. We "
+        f"Before {date(task.starts_on)}, you can return all VMs to your current platform, and we "
         "continue past that point only with your approval."
     )
 
