@@ -1,4 +1,4 @@
-"""Prints the open questions, and warns of the placeholders that stand in for their answers."""
+"""Prints the open questions, and warns of placeholder names and addresses."""
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
