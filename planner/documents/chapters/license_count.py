@@ -11,11 +11,9 @@ from planner.analysis.capacity.licenses import (
     max_guests_by_node,
 )
 from planner.analysis.capacity.owned_licenses import is_counted_in_cores
-from planner.core.formatting import choice, number, pluralize
+from planner.core.formatting import TIMES, choice, number, pluralize
 from planner.core.grouping import common
 from planner.core.plan import Plan
-
-TIMES = " \N{MULTIPLICATION SIGN} "
 
 
 def describe_license_count(plan: Plan) -> Iterator[str]:
@@ -31,7 +29,7 @@ def describe_license_count(plan: Plan) -> Iterator[str]:
         factors = [pluralize(nodes, "node"), pluralize(cores, "core")]
         if sets > 1:
             factors.append(pluralize(sets, "set"))
-        products.append(TIMES.join(factors))
+        products.append(f" {TIMES} ".join(factors))
     edition = common(need.edition for need in needs)
     unit = f"cores of {choice(edition, 'Plan.edition')}" if edition else "core licenses"
     total = number(sum(need.quantity for need in needs))
