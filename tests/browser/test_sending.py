@@ -40,8 +40,10 @@ def test_proposal_can_be_sent_using_only_keyboard(page, team, alice):
     follow(page, "button", "Create proposal")
     enter(page, page.get_by_label("Currency", exact=True), "EUR")
     unpriced = page.get_by_role("row").filter(has_text="Not priced")
-    for field in unpriced.get_by_role("textbox", name="Price for").all():
-        enter(page, field, "9,000")
+    # A row stops matching once the preview has its price, so the fields are looked up by name.
+    fields = unpriced.get_by_role("textbox", name="Price for").all()
+    for name in [field.get_attribute("name") for field in fields]:
+        enter(page, page.locator(f'[name="{name}"]'), "9,000")
     enter(page, page.get_by_label("Day rate"), "1,200")
     enter(page, page.get_by_label("Days of work for Build and test"), "4")
     follow(page, "button", "Review and send")
