@@ -4,6 +4,9 @@ from dataclasses import dataclass, replace
 from typing import Literal
 
 START_SOURCE = "Shut down the new VMs, and start the source VMs, which lack any newer data."
+SHORTER_CUTOVER = (
+    "choose a method that copies only the changes at cutover, such as Veeam Instant Recovery"
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -15,7 +15,7 @@ from planner.sizing.counted_vms import VMWARE_OWN
 from planner.vm_moves.choices import choices_of, chosen_method, source_platform
 from planner.vm_moves.groups import BACKUP
 from planner.vm_moves.method_limits import FROM_BACKUP
-from planner.vm_moves.methods import METHODS
+from planner.vm_moves.methods import METHODS, SHORTER_CUTOVER
 from planner.vm_moves.obstacles import BLOCKED, OBSTACLES
 
 
@@ -79,7 +79,7 @@ def _about_downtime(plan: Plan, wave: MoveVms) -> Iterator[str]:
         if len(wave.vms) > 1:
             remedies.append("divide the wave")
         if not METHODS[chosen_method(plan)].changes_only:
-            remedies.append("choose a method that copies only the changes at cutover")
+            remedies.append(SHORTER_CUTOVER)
         yield (
             f"The cutover takes {hours(wave.minutes / 60)}, which exceeds {window} of "
             f"{hours(window_hours(plan))}. {', or '.join(remedies)}."

@@ -14,7 +14,7 @@ from planner.core.formatting import join_names, pluralize
 from planner.core.plan import Plan
 from planner.schema import OwnWork
 from planner.vm_moves.choices import choices_of, chosen_method
-from planner.vm_moves.methods import METHODS
+from planner.vm_moves.methods import METHODS, SHORTER_CUTOVER
 
 MANY_WEEKS = 26
 MANY_WINDOWS = 75
@@ -84,7 +84,7 @@ def _many_windows(plan: Plan, change: ChangePlan) -> Iterator[str]:
         return
     remedy = "Agree on longer or more frequent windows"
     if not METHODS[chosen_method(plan)].changes_only:
-        remedy += ", or choose a method that copies only the changes at cutover"
+        remedy += f", or {SHORTER_CUTOVER}"
     yield (
         f"The migration needs {count:,} maintenance windows, which take about "
         f"{pluralize(round(weeks / WEEKS_PER_MONTH), 'month')}. {remedy}."
