@@ -43,10 +43,15 @@ def any_wave_stops_domain(waves: Sequence[Task]) -> bool:
 
 
 def stops_all_controllers(cluster: Plan, stopped_vms: Collection[str]) -> bool:
-    controllers = controller_vms(cluster)
-    if not controllers or is_domain_safe(cluster):
+    controllers = vital_controllers(cluster)
+    if not controllers:
         return False
     return controllers.issubset(stopped_vms) and _has_all_controllers(cluster)
+
+
+def vital_controllers(cluster: Plan) -> frozenset[str]:
+    """Return the VMs that are domain controllers, unless another one is known to run elsewhere."""
+    return frozenset() if is_domain_safe(cluster) else controller_vms(cluster)
 
 
 def domain_condition(change: ChangePlan) -> str:

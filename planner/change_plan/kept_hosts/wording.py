@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.analysis.unnamed_vms import describe_vms
+from planner.change_plan.domain_outages import stops_all_controllers
 from planner.change_plan.kept_hosts.sides import Side, Sides
 from planner.change_plan.kept_hosts.work import (
     EmptyHost,
@@ -105,12 +106,15 @@ def worded_build(task: Task, sides: Sides) -> Task:
     return replace(task, title=title, summary=summary, way_back=way_back)
 
 
-def failover_risks(sides: Sides, today: Sides) -> Iterator[str]:
+def failover_risks(plan: Plan, sides: Sides, today: Sides) -> Iterator[str]:
     """Yield a sentence for each side without failover, except hosts that never had any."""
     if sides.existing.is_unprotected and today.existing.has_failover:
         yield f"The existing hosts have no failover. {_after_failure(sides.existing, 'host')}"
     if sides.cluster.is_unprotected:
         yield f"The cluster has no failover. {_after_failure(sides.cluster, 'node')}"
+        has_one_node = len(sides.cluster.servers) == 1
+        if has_one_node and sides.existing.vms and stops_all_controllers(plan, sides.cluster.vms):
+            yield "The VMs on the existing hosts would then lose the domain and DNS too."
 
 
 def _after_failure(side: Side, noun: str) -> str:

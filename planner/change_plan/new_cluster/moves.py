@@ -157,6 +157,11 @@ def wave_of(name: str, moves: Sequence[VmMove], gb_per_hour: int) -> MoveVms:
     )
 
 
+def all_move_last(moves: Iterable[VmMove]) -> bool:
+    """Return whether a wave has only VMs that the earlier ones need, such as the backup server."""
+    return all(move.group.moves_last for move in moves)
+
+
 def stop_cause(moves: Sequence[VmMove]) -> StopCause | None:
     """Return what stops a wave. A fixed wave stops as a whole once any of its VMs must."""
     causes = [move.cause for move in moves if move.cause]
