@@ -32,6 +32,7 @@ class MoveVms(Work):
     vms: tuple[str, ...] = ()
     cause: StopCause | None = None
     is_pilot: bool = False
+    moves_last: bool = False  # The earlier waves need its VMs, such as the backup server.
     has_unnamed_vms: bool = False
     has_guessed_vms: bool = False  # Nobody has said which VMs are on the ``volumes``.
     data_gib: float = 0

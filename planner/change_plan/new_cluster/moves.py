@@ -149,6 +149,7 @@ def wave_of(name: str, moves: Sequence[VmMove], gb_per_hour: int) -> MoveVms:
             if move.planned_name != move.group.name
         ),
         cause=stop_cause(moves),
+        moves_last=all_move_last(moves),
         keeps_files=all(move.keeps_files for move in moves),
         has_attachments=any(move.own_cause for move in moves),
         data_gib=sum(move.member.data_gib for move in moves),
