@@ -19,7 +19,7 @@ from planner.schema.cluster import (
 from planner.schema.hardware import Cable, CableColour, Certification
 from planner.schema.health import Observation
 from planner.schema.licenses import OwnedLicenses
-from planner.schema.migration import Application, MigrationChoices, OldHost, VmSource
+from planner.schema.migration import Application, MigrationChoices, OldHost, RetiredVm, VmSource
 from planner.schema.networks import (
     Network,
     NicTeam,
@@ -96,6 +96,7 @@ __all__ = [
     "Quorum",
     "RecoveryGroup",
     "Requirement",
+    "RetiredVm",
     "Site",
     "SiteLink",
     "StartedTurn",

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Self
 
-from planner.core.plan import Plan
+from planner.core.plan import Plan, with_migration
 from planner.core.references import reference_faults
 from planner.core.renaming import remove_references
 from planner.importers.vms.import_history import ImportedVm
@@ -14,6 +14,8 @@ from planner.importers.vms.old_hosts import without_vacated_hosts
 from planner.importers.vms.selection import RUNNING, ImportChoices, exclusion_check
 from planner.schema import Vm
 from planner.sizing.vms import POWERED_OFF
+from planner.vm_moves.appliances import retired_appliances
+from planner.vm_moves.choices import choices_of
 from planner.vm_moves.rows import entered_row, implied_rules, is_vmware_own
 
 WITH_VMWARE = "Retired with VMware"
@@ -110,6 +112,9 @@ def without_other_vms(result: MergeResult) -> MergeResult:
         imported_vm for imported_vm in result.import_history if imported_vm.name not in others
     )
     plan = without_vacated_hosts(result.plan, _without_vms(result.plan, others))
+    exported_names = {line.machine.name for line in result.lines}
+    retired = tuple(vm for vm in choices_of(plan).retired_vms if vm.name in exported_names)
+    plan = with_migration(plan, replace(choices_of(plan), retired_vms=retired))
     return replace(result, plan=plan, import_history=remaining_imports, absent=())
 
 
@@ -181,6 +186,8 @@ def existing_vms(
         is_duplicate = name in row_by_name
         if vm is not None and not (is_duplicate or row.template or row.left_out):
             row_by_name[name] = _as_planned(row, vm)
+        elif row.name in retired_appliances(plan):
+            left_out.append(LeftOutRow(row, why or WITH_VMWARE))
         else:
             left_out.append(LeftOutRow(row, why or REMOVED))
     added = [entered_row(vm) for name, vm in vm_by_name.items() if name not in row_by_name]

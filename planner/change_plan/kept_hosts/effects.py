@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.effect import Effect, stopping
 from planner.change_plan.kept_hosts.site import Site
 from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
@@ -11,9 +10,9 @@ from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.core.formatting import join_names, pluralize
 from planner.schema import OldHost
+from planner.vm_moves.appliances import listed_appliances
 from planner.vm_moves.choices import source_platform
 
-MAX_NAMES = 6
 REASONS_BETWEEN_HOSTS: dict[StopCause, str] = STOP_REASONS | {
     "version": "The other host runs a version of Windows Server that may not import the VMs, so "
     "each is shut down and created again with its disks.",
@@ -54,14 +53,8 @@ def order_assumptions(site: Site) -> Iterator[Confirmation]:
             f"{pluralize(len(site.unlocated), 'VM')}, so it assumes an even spread.",
             "List the VMs on each host. If they differ, import an inventory with each VM's host.",
         )
-    if site.appliances:
-        yield Confirmation(
-            "vmware-appliances",
-            f"Only VMware needs {describe_vms(site.plan, site.appliances, MAX_NAMES)}, which will "
-            "be deleted after the last wave instead of migrated.",
-            "This follows from the name alone. To migrate such a VM, rename it in the plan.",
-        )
-    elif source_platform(site.plan) == "vmware":
+    has_appliances = site.appliances or listed_appliances(site.plan)
+    if source_platform(site.plan) == "vmware" and not has_appliances:
         yield Confirmation(
             "vcenter-memory",
             "The existing hosts run only the plan's VMs, so any vCenter runs elsewhere.",

@@ -12,7 +12,7 @@ from planner.core.formatting import hours, join_names, whole_gib
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.sizing.counted_vms import VMWARE_OWN
-from planner.vm_moves.choices import choices_of, chosen_method, source_platform
+from planner.vm_moves.choices import choices_of, chosen_method
 from planner.vm_moves.groups import BACKUP
 from planner.vm_moves.method_limits import FROM_BACKUP
 from planner.vm_moves.methods import METHODS, SHORTER_CUTOVER
@@ -21,12 +21,6 @@ from planner.vm_moves.obstacles import BLOCKED, OBSTACLES
 
 def wave_remarks(plan: Plan, wave: MoveVms) -> Iterator[str]:
     yield from _about_members(wave)
-    appliances = [name for name in wave.vms if VMWARE_OWN.search(name)]
-    if appliances and source_platform(plan) == "vmware":
-        yield (
-            "VMware's own appliances, such as vCenter, are retired with the hosts. If that applies "
-            f"to {join_names(appliances)}, no conversion is needed."
-        )
     if wave.needs_shutdown:
         yield from _about_downtime(plan, wave)
     limit = choices_of(plan).max_vms_per_wave

@@ -21,6 +21,7 @@ from planner.services.plans.revisions import plan_as_of
 from planner.sizing.measured_use import idle, too_large
 from planner.sizing.totals import vms_of_totals
 from planner.sizing.vms import POWERED_OFF
+from planner.vm_moves.appliances import retired_appliances
 from planner.vm_moves.obstacles import (
     OBSTACLES,
     FoundObstacle,
@@ -162,7 +163,10 @@ def _scope_context(overview: MoveOverview, stored_data: StoredMove) -> dict[str,
     # Powered-off VMs are listed whether they are included or not.
     powered_off = [vm for vm in existing.counted if vm.power == "off"] or existing.off
     other_exclusions = Counter(row.why for row in existing.left_out if row.why != POWERED_OFF)
-    appliances = stored_data.settings.count.appliances_of(inventory)
+    retired = retired_appliances(overview.plan)
+    appliances = [
+        vm for vm in stored_data.settings.count.appliances_of(inventory) if vm.name not in retired
+    ]
     ready_kind = READY if inventory.machines else "unchecked"
     chart_counts = {
         ready_kind: count_by_readiness[READY],

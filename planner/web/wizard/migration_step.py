@@ -11,6 +11,7 @@ from planner.web.http import PageRequest
 from planner.web.migration_refusals import migration_refusals
 from planner.web.plan_access import open_plan, plan_page
 from planner.web.wizard import first_run
+from planner.web.wizard.appliances import appliance_choices
 from planner.web.wizard.navigation import navigation
 from planner.web.wizard.steps import MIGRATION
 from planner.web.wizard.tasks import tasks_context
@@ -32,6 +33,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "editable": opened.editable,
         "refusals": migration_refusals(plan),
         "work": change,
+        "appliances": appliance_choices(opened),
     }
     if any(wave.vms for wave in change.vm_moves):
         context |= tasks_context(request, opened)

@@ -1,0 +1,56 @@
+"""Lets the Migration step retire a VMware appliance, or migrate it after all."""
+
+from typing import NamedTuple
+
+from django.contrib import messages
+
+from planner.analysis.placement.model import instance_names
+from planner.change_plan.new_cluster.fixed_waves import planned_waves
+from planner.services.plans.revisions import plan_as_of
+from planner.services.plans.started_waves import started_waves
+from planner.vm_moves.appliances import (
+    conversion_warning,
+    converted_appliances,
+    retired_appliances,
+    with_migrated,
+    with_retired,
+)
+from planner.web.grid.items import save_from_button
+from planner.web.grid.undo import message_done
+from planner.web.http import PageRequest
+from planner.web.plan_access import OpenedPlan, read_version
+
+
+class ApplianceChoice(NamedTuple):
+    name: str
+    is_retired: bool
+    warning: str = ""
+
+
+def appliance_choices(opened: OpenedPlan) -> list[ApplianceChoice]:
+    """List the appliances, except those whose wave has started."""
+    plan = opened.plan
+    retired_names = dict.fromkeys(vm.name for vm in retired_appliances(plan).values())
+    choices = [ApplianceChoice(name, is_retired=True) for name in retired_names]
+    if converted := converted_appliances(plan):
+        started = started_waves(opened.row)
+        moving = {name for wave in planned_waves(plan) if wave.name in started for name in wave.vms}
+        for vm in converted:
+            if moving.isdisjoint(instance_names(vm)):
+                warning = conversion_warning(plan, vm.name)
+                choices.append(ApplianceChoice(vm.name, is_retired=False, warning=warning))
+    return choices
+
+
+def save_appliance_choice(request: PageRequest, opened: OpenedPlan) -> None:
+    retires = "retire" in request.POST
+    name = request.POST["retire" if retires else "migrate"]
+    offered = [choice.name for choice in appliance_choices(opened) if choice.is_retired != retires]
+    if name not in offered:
+        messages.warning(request, "Nothing was changed, because that choice no longer applies.")
+        return
+    seen = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
+    plan = with_retired(seen, [name]) if retires else with_migrated(seen, name)
+    summary = f"{name} will be {'retired with VMware' if retires else 'migrated'}"
+    if row := save_from_button(request, opened, plan, summary):
+        message_done(request, row, f"{summary}.")
