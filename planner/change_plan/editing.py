@@ -3,6 +3,7 @@
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
+from planner.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.change_plan.kept_hosts.turns import HAS_STARTED
 from planner.change_plan.kept_hosts.work import FailoverTests
 from planner.change_plan.keys import is_own_key, is_repair_key, own_key
@@ -126,14 +127,20 @@ def without_own_task(work: OwnWork, task: OwnTask) -> OwnWork:
 
 def with_suggestions(work: OwnWork) -> OwnWork:
     """Bring back the suggested order, values and tests. Notes, own tasks and the window stay."""
-    notes = tuple(
-        TaskEdit(
-            name=edit.name,
-            title=edit.title,
-            note=edit.note,
-            note_in_plan_only=edit.note_in_plan_only,
-        )
-        for edit in work.edits
-        if edit.note
-    )
-    return replace(work, order=(), edits=notes)
+    edits = []
+    for edit in work.edits:
+        kept = TaskEdit(name=edit.name, title=edit.title)
+        if edit.note:
+            kept = replace(kept, note=edit.note, note_in_plan_only=edit.note_in_plan_only)
+        if edit.omitted_because == ONLY_SPARE_LUN.omitted_because:  # It has its own checkbox.
+            kept = replace(kept, omitted_because=edit.omitted_because)
+        if kept.note or kept.omitted_because:
+            edits.append(kept)
+    return replace(work, order=(), edits=tuple(edits))
+
+
+def with_full_validation(work: OwnWork, *, is_selected: bool) -> OwnWork:
+    """Include or leave out the validation of the disks in use, in a migration with kept hosts."""
+    edit = find_edit(work, ONLY_SPARE_LUN.name)
+    reason = None if is_selected else edit.omitted_because or ONLY_SPARE_LUN.omitted_because
+    return with_edit(work, replace(edit, title=ONLY_SPARE_LUN.title, omitted_because=reason))

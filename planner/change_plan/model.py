@@ -94,6 +94,7 @@ class ChangePlan:
     order_refusal: str = ""
     order_adds_downtime: bool = False
     omissions: tuple[OptionalTest, ...] = ()
+    omitted_validation: Task | None = None
     timetable: Timetable | None = None
 
     def find(self, key: str) -> Task | None:

@@ -44,6 +44,7 @@ def with_own_edits(change: ChangePlan, work: OwnWork) -> ChangePlan:
         omitted = {test.key: test for test in tests if test.reason}
         omissions += omitted.values()
         if task.key in omitted:
+            change = replace(change, omitted_validation=task)
             continue
         kept = replace(_without_tests(task, omitted), number=len(tasks) + 1, optional_tests=tests)
         if task.key in edits:

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
+from planner.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.new_cluster.wave_warnings import migrated_plan, wave_warnings
 from planner.change_plan.timetable import Timetable
@@ -18,7 +19,8 @@ def _known_keys(change: ChangePlan) -> set[str]:
 def stray_edits(change: ChangePlan, work: OwnWork) -> list[TaskEdit]:
     """Return the edits whose task is gone. A blocked change only hides its tasks for now."""
     known = _known_keys(change)
-    return [] if change.is_blocked else [edit for edit in work.edits if edit.name not in known]
+    own_edits = [edit for edit in work.edits if edit != ONLY_SPARE_LUN]
+    return [] if change.is_blocked else [edit for edit in own_edits if edit.name not in known]
 
 
 def stray_tasks(change: ChangePlan, work: OwnWork) -> list[OwnTask]:

@@ -7,6 +7,7 @@ from planner.analysis.connections.storage_paths import stack_members, storage_po
 from planner.analysis.failures.components import Component
 from planner.analysis.failures.effects import UNNOTICED
 from planner.analysis.failures.simulation import simulate_failure
+from planner.analysis.quorum.witness_advice import BLOCK_STORAGE
 from planner.change_plan.effect import Effect, stopping
 from planner.change_plan.model import Task
 from planner.change_plan.storage_effects import vms_on
@@ -23,10 +24,7 @@ from planner.change_plan.work import (
     Work,
 )
 from planner.core.plan import Plan
-from planner.core.vms import disks_by_volume
-from planner.schema import Hba, Volume
-
-BLOCK_STORAGE = ("fibre_channel", "iscsi", "sas")
+from planner.schema import Hba
 
 
 def full_validation(target: Plan, tasks: Sequence[Task]) -> tuple[FullValidation, Effect] | None:
@@ -60,19 +58,6 @@ def _causes(work: Work) -> Iterator[str]:
             yield "enabling MPIO"
         if Hba in map(type, work.removed_ports) and Hba in map(type, work.installed_ports):
             yield "replacing an HBA"
-
-
-def unused_lun(plan: Plan) -> Volume | None:
-    """Return the smallest LUN that the storage tests can take offline."""
-    in_use = disks_by_volume(plan)
-    if None in in_use:  # A disk whose volume is not set could be on any of them.
-        return None
-    spares = [
-        volume
-        for volume in plan.volumes_on(*BLOCK_STORAGE)
-        if volume.purpose == "disk" and volume.name.casefold() not in in_use
-    ]
-    return min(spares, key=lambda spare: spare.size_gib or 0, default=None)
 
 
 def final_validation(target: Plan, tasks: Sequence[Task], *, removes_vlans: bool) -> Validate:

@@ -22,10 +22,10 @@
     }
   }
 
-  // <form data-autosubmit>: filters apply when chosen; the button stays for everyone else.
+  // <form data-autosubmit>: a choice applies at once; the button stays for everyone else.
   document.addEventListener("change", (event) => {
     const form = event.target.closest("form[data-autosubmit]");
-    if (form && event.target.matches("select")) {
+    if (form && event.target.matches("select, [type=checkbox]")) {
       form.requestSubmit();
     }
   });

@@ -5,10 +5,10 @@ from pathlib import Path
 import pytest
 
 from planner.analysis.connections.storage_paths import array_cables, paths_to
+from planner.analysis.spare_lun import unused_lun
 from planner.change_plan import change_plan
 from planner.change_plan.durations import MINUTES
 from planner.change_plan.guesses import open_guesses
-from planner.change_plan.validation import unused_lun
 from planner.core.baseline import start_change, with_baseline
 from planner.core.paths import with_value
 from planner.designer.planned_changes import (

@@ -10,8 +10,8 @@ from planner.analysis.capacity.array_space import (
     is_calculated_minimum,
     volumes_by_array,
 )
+from planner.analysis.spare_lun import unused_lun
 from planner.change_plan.new_cluster.host_moves import host_moves
-from planner.change_plan.validation import unused_lun
 from planner.core.formatting import join_names, storage_size
 from planner.core.hosted_arrays import hosted_arrays
 from planner.core.ownership import added_capacity_gib

@@ -15,8 +15,9 @@ from planner.change_plan.kept_hosts.work import (
 )
 from planner.change_plan.model import Task
 from planner.change_plan.wording import Wording, describe
-from planner.core.formatting import and_list, join_names, pluralize
+from planner.core.formatting import and_list, gib, join_names, pluralize
 from planner.core.kept_hosts import keeps_name, kept_hosts
+from planner.core.ownership import added_memory_gib
 from planner.core.plan import Plan
 
 MAX_NAMES = 4
@@ -38,6 +39,8 @@ def _reuse(work: ReuseHost, after: Plan) -> Wording:
     actions = [f"move {_moved(work.moves)}"] if work.moves else []
     if work.retired_vms:
         actions.append(f"retire {describe_vms(after, work.retired_vms, MAX_NAMES)}")
+    if added_gib := added_memory_gib(work.node):
+        actions.append(f"install another {gib(added_gib)} of memory")
     actions += [f"reinstall {host}", "validate it", "add it to the cluster"]
     if work.sets_witness:
         actions.append("set the witness")
@@ -99,6 +102,9 @@ def worded_build(task: Task, sides: Sides) -> Task:
         summary = (
             "Install the first node, create the cluster, and run the tests that one node allows."
         )
+    for node in task.after.nodes:
+        if node.name in nodes and (added_gib := added_memory_gib(node)):
+            summary += f" {node.name} first gets another {gib(added_gib)} of memory."
     way_back = f"Keep using {join_names(sides.existing.names)}."
     if erased := [host.name for host, node in kept_hosts(task.after) if node.name in nodes]:
         way_back += f" To use {join_names(erased)} again, reinstall it as it was."

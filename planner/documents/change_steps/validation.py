@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.validation import unused_lun
+from planner.analysis.spare_lun import unused_lun
 from planner.change_plan.work import FullValidation, Validate
 from planner.core.formatting import and_list
 from planner.core.plan import Plan

@@ -17,7 +17,7 @@ from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.step_references import step_numbers
 from planner.documents.chapters.confirmation_tables import confirmations
 from planner.documents.chapters.host_states import failover_notice, state_figures
-from planner.documents.chapters.own_decisions import window_statements
+from planner.documents.chapters.own_decisions import omitted_tests, window_statements
 from planner.documents.chapters.repeated_waves import MAX_FULL_WAVES
 from planner.documents.chapters.resilience import capitalize
 from planner.documents.chapters.task_table import deadline_notices, task_table
@@ -53,6 +53,7 @@ def migration_schedule(plan: Plan, info: DocumentInfo) -> Iterator[Block]:
     for task in change.tasks:
         if task.note:
             yield Text((Strong(f"Note on task {task.number}: "), " ".join(task.note.split())))
+    yield from omitted_tests(change)
     yield from state_figures(plan, change)
     yield from confirmations(plan)
 

@@ -8,6 +8,7 @@ from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.work import BuildCluster
 from planner.core.formatting import and_list, date
 from planner.core.kept_hosts import existing_hosts, kept_hosts, other_nodes
+from planner.core.ownership import added_memory_gib
 from planner.documents.proposal.dated_work import ClusterWork, OptionWork
 from planner.documents.proposal.english.task_phrases import describe_dates, kept_host_phrase
 from planner.documents.proposal.english.words import count_with_noun, number, vms
@@ -62,6 +63,8 @@ def _servers(cluster: ClusterWork) -> str:
         reused = [f"{number(reused_count)} of your servers"]
     else:
         reused = ["your server" if reused_count == 1 else f"your {number(reused_count)} servers"]
+    if any(map(added_memory_gib, plan.nodes)):
+        reused[0] += " (with more memory)"
     if plan.storage.arrays and all(array.owned for array in plan.storage.arrays):
         reused.append("your storage")
     if plan.switches and all(switch.owned for switch in plan.switches):

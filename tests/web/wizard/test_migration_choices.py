@@ -1,0 +1,74 @@
+"""The Migration step offers the full validation, and decides what becomes of vCenter."""
+
+import pytest
+from django.urls import reverse
+
+from planner.change_plan import change_plan
+from planner.models import Plan as PlanRow
+from planner.services.plans.saving import create_plan
+from tests.change_plan.migrations import warnings
+from tests.change_plan.test_even_waves import as_stored, to_new_servers
+from tests.change_plan.test_retired_appliances import (
+    WITH_VCENTER,
+    WORKLOAD,
+    listing_vcenter,
+    moved,
+    retired,
+)
+from tests.support.kept_hosts import one_kept_host
+
+
+class Step:
+    def __init__(self, web, row):
+        self.web, self.row = web, row
+
+    def html(self, slug="migration"):
+        return self.web.get(reverse("plan-wizard", args=[self.row.code, slug])).text
+
+    def post(self, **data):
+        url = reverse("plan-tasks-order", args=[self.row.code])
+        self.web.post(url, {"version": self.row.version, **data})
+        self.row = PlanRow.objects.get(pk=self.row.pk)
+        return self.row.document
+
+
+@pytest.fixture
+def step_of(web, team, alice):
+    return lambda plan: Step(web, create_plan(team=team, plan=plan, by=alice))
+
+
+def test_validation_of_the_production_disks_can_be_selected_and_cleared(step_of):
+    step = step_of(one_kept_host())
+    default = step.row.document
+
+    assert 'name="validates"' in step.html()
+    assert 'name="reset"' not in step.html()
+    assert change_plan(step.post(validation="", validates="on")).full_validation
+    assert step.post(validation="") == default
+    assert "cannot join as it is" in step.html("nodes")
+
+
+def test_vcenter_can_be_migrated_after_all_and_retired_again(step_of):
+    step = step_of(to_new_servers(WITH_VCENTER))
+    default = step.row.document
+
+    assert "VCSA" in step.html("workload")
+    assert 'name="migrate" value="VCSA"' in step.html()
+    plan = step.post(migrate="VCSA")
+    assert "VCSA" in moved(plan)
+    assert plan.vms[-1].disks[0].volume
+    assert not warnings(plan)
+    plan = step.post(retire="VCSA")
+    assert retired(plan) == ["VCSA"]
+    assert plan.storage == default.storage
+
+
+def test_warning_in_an_older_plan_offers_to_retire_vcenter(step_of):
+    step = step_of(as_stored(listing_vcenter(to_new_servers(WORKLOAD))))
+    before = step.row.document
+
+    assert 'name="retire" value="VCSA"' in step.html()
+    assert step.post(retire="DNSX01") == before
+    plan = step.post(retire="VCSA")
+    assert moved(plan) == moved(before) - {"VCSA"}
+    assert retired(plan) == ["VCSA"]
