@@ -54,6 +54,11 @@ def vital_controllers(cluster: Plan) -> frozenset[str]:
     return frozenset() if is_domain_safe(cluster) else controller_vms(cluster)
 
 
+def first_domain_outage(change: ChangePlan) -> Task | None:
+    """Return the task before which the client must provide another domain controller."""
+    return next((task for task in change.tasks if task.domain_outage == "certain"), None)
+
+
 def domain_condition(change: ChangePlan) -> str:
     """Return a sentence if some work cannot run on the cluster as it is planned."""
     kinds = {task.kind for task in change.tasks if task.domain_outage == "certain"}

@@ -53,7 +53,7 @@ def keep_domain_controller(task: Task) -> Iterator[Step]:
         return
     opening = "Check that one can stay on throughout, and leave it on. If none can,"
     if task.domain_outage == "certain":
-        opening = "It stops all of them, so"
+        opening = "It stops all of them, so before its window, have the directory team"
     otherwise = "If that is not possible, do not start this task."
     if task.kind == "full_validation":
         otherwise = (

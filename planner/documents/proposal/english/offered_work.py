@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.deadlines import MissedDeadline
+from planner.change_plan.domain_outages import first_domain_outage
 from planner.change_plan.leftover_data import LeftoverData
 from planner.change_plan.model import task_numbers
 from planner.change_plan.waits import planned_trials, wait_statements
@@ -77,12 +78,7 @@ def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
     changes = [cluster.change for cluster in proposal.work[key]]
     work = _change_work(plan, changes[0]) if plan.is_change else migration_work(proposal, key)
     omissions = (paragraph for change in changes for paragraph in omitted_tests(change))
-    duties = (
-        f"Is responsible for the task “{client_title(task)}” (done by {task.done_by})"
-        for change in changes
-        for task in change.tasks
-        if task.done_by
-    )
+    duties = (duty for change in changes for duty in _duties_in_tasks(change))
     gaps = list(_support_gaps(proposal, key))
     longest_gap = max(gaps, key=lambda gap: gap.days_late, default=None)
     gap_summary = summarize_support_gap(longest_gap, proposal.best.today) if longest_gap else ""
@@ -94,6 +90,17 @@ def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
         omitted_tests=tuple("".join(paragraph.text) for paragraph in omissions),
         support_gaps=tuple(describe_support_gap(proposal, gap) for gap in gaps),
     )
+
+
+def _duties_in_tasks(change: ChangePlan) -> Iterator[str]:
+    for task in change.tasks:
+        if task.done_by:
+            yield f"Is responsible for the task “{client_title(task)}” (done by {task.done_by})"
+    if outage := first_domain_outage(change):
+        yield (
+            "Provides a domain controller outside the cluster before the task "
+            f"“{client_title(outage)}”"
+        )
 
 
 def _change_work(plan: Plan, work: ChangePlan) -> OfferedWork:
