@@ -21,6 +21,7 @@ from planner.core.ownership import added_memory_gib
 from planner.core.plan import Plan
 
 MAX_NAMES = 4
+TEST_RISK = "If a test finds a fault, the VMs on the cluster may stop."
 
 
 @describe.register

@@ -45,20 +45,24 @@ def acceptance_rounds(plan: Plan) -> dict[str, Round]:
     if len(places) < 2:
         return {}
     clusters = [replace(cluster, vms=()) for _, cluster in places]
+    tasks = [change_plan(plan).find(step.task_key) for step, _ in places]
+    have_vms = [bool(task and task.sides and task.sides.cluster.vms) for task in tasks]
     due: list[list[AcceptanceTest]] = [[] for _ in places]
     for _, tests in numbered_tests(plan):
         for test in tests:
-            parts = _failures(test, clusters) if test.fails else _checks(plan, test, clusters)
+            if test.fails:
+                parts = _failures(test, clusters, ends_with_vms=have_vms[-1])
+            else:
+                parts = _checks(plan, test, clusters)
             for index, part in parts:
                 due[index].append(part)
     rounds = {}
     node_count = 0
-    for (step, cluster), round_tests in zip(places, due, strict=True):
-        task = change_plan(plan).find(step.task_key)
+    for (step, cluster), round_tests, has_vms in zip(places, due, have_vms, strict=True):
         rounds[step.key] = Round(
             tests=tuple(round_tests),
             nodes=tuple(node.name for node in cluster.nodes[node_count:]),
-            has_vms=bool(task and task.sides and task.sides.cluster.vms),
+            has_vms=has_vms,
             is_last=len(cluster.nodes) == len(plan.nodes),
         )
         node_count = len(cluster.nodes)
@@ -85,11 +89,13 @@ def _checks(
 
 
 def _failures(
-    test: AcceptanceTest, clusters: Sequence[Plan]
+    test: AcceptanceTest, clusters: Sequence[Plan], *, ends_with_vms: bool
 ) -> Iterator[tuple[int, AcceptanceTest]]:
     """Yield a failure test for each round in which it is due, with the trials of that round."""
     last = len(clusters) - 1
-    is_shared = test.fails is not None and test.fails.kind in SHARED_KINDS
+    kind = test.fails.kind if test.fails else ""
+    # No switch is turned off again under production VMs. The cable tests cover the later nodes.
+    is_shared = kind in SHARED_KINDS and not (kind == "switch" and ends_with_vms)
     first_tests = choose_failover_tests(clusters[0]).tests
     if not test.trials:
         is_early = any(early.key == test.key for early in first_tests)

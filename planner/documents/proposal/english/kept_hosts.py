@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.kept_hosts.periods import count_unprotected_vms, joined_periods
+from planner.change_plan.kept_hosts.wording import TEST_RISK
 from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.work import BuildCluster
 from planner.core.formatting import and_list, date
@@ -134,6 +135,8 @@ def task_notes(change: ChangePlan, task: Task) -> Iterator[str]:
         yield f"With your approval, erase and reinstall {number(count)} of your servers."
     if isinstance(work, ReuseHost):
         yield "With your approval, erase the server."
+    if task.is_failure_test:
+        yield TEST_RISK
     if task.retired_vms:
         yield f"Delete {change.describe_vms(task.retired_vms)}, which only VMware needs."
     if task.kind == "full_validation":

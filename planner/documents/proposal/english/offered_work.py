@@ -6,6 +6,7 @@ from dataclasses import replace
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.deadlines import MissedDeadline
 from planner.change_plan.domain_outages import first_domain_outage
+from planner.change_plan.kept_hosts.wording import TEST_RISK
 from planner.change_plan.leftover_data import LeftoverData
 from planner.change_plan.model import task_numbers
 from planner.change_plan.waits import planned_trials, wait_statements
@@ -225,6 +226,8 @@ def _effect(task: Task) -> str:
 
 def _scope_of(task: Task) -> str:
     """Return a task's summary if it says what the client gets, rather than how to do the work."""
+    if task.is_failure_test:
+        return TEST_RISK
     return "" if task.kind in INSTRUCTIONS else task.client_summary or task.summary
 
 
