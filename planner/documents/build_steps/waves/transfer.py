@@ -30,7 +30,7 @@ KEEP_CONFIGURATION = Caution("Never run Remove-VM, which deletes a VM's configur
 FULL_VOLUME = Caution("A full volume pauses all of its VMs. Check the free space first.")
 BUSY_LINKS = (
     "The copy can saturate the source's network links and slow down all of its VMs. Tell the "
-    "applications' owners, and move large VMs outside business hours."
+    "applications' owners."
 )
 REFUSED_PROCESSOR = (
     "If the destination refuses a VM's processor features, agree on a shutdown. "

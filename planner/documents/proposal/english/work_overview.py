@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence
 
 from planner.change_plan import ChangePlan
 from planner.change_plan.domain_outages import domain_condition
+from planner.change_plan.durations import unattended_minutes
 from planner.core.formatting import and_list, date
 from planner.documents.proposal.dated_work import OptionWork
 from planner.documents.proposal.english.scope import client_hardware
@@ -54,6 +55,8 @@ def _period(tasks: Tasks) -> OfferedPeriod:
 def _caveats(proposal: Proposal, key: str, tasks: Tasks) -> Iterator[str]:
     if outages(tasks) or any(task.is_estimate for task in tasks):
         yield "The downtimes are estimates."
+    if any(not task.stops_vms and unattended_minutes(task.work, task.after) for task in tasks):
+        yield "VMs may be slower while their data is copied."
     for cluster in proposal.work[key]:
         yield from _conditions(cluster.change)
         if cluster.plan.is_change:
