@@ -17,7 +17,7 @@ from planner.change_plan.explanations import (
 from planner.change_plan.keys import RENAME
 from planner.change_plan.model import Task
 from planner.change_plan.wording import describe
-from planner.change_plan.work import Kind, Work
+from planner.change_plan.work import Kind, VisitNode, Work
 from planner.core.plan import Plan, at_least
 
 HARMLESS = Effect()
@@ -87,6 +87,8 @@ class TaskList:
     def _needs_delivery(self, work: Work, key: str) -> bool:
         if self.tasks and self.tasks[-1].needs_delivery:
             return True
+        if isinstance(work, VisitNode):
+            return work.powers_off or bool(work.recabled_ports)
         return work.kind not in NEEDS_NO_PURCHASE and key != RENAME
 
 

@@ -34,6 +34,8 @@ def dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None = None) -> 
 
 
 def _dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None) -> ChangePlan:
+    if dates and dates.drains_from:
+        change = _with_drains_after_delivery(change)
     scheduler = Scheduler(change, plan, dates)
     groups: Sequence[Group] = scheduler.groups
     days = working_days(plan.work)
@@ -51,6 +53,14 @@ def _dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None) -> Change
     periods = tuple(_periods(groups, length, change.tasks, dates.delivery if dates else None))
     warnings = tuple(window_warnings(groups, spans, length, scheduler.finished))
     return replace(change, timetable=Timetable(scheduler.window, periods, warnings))
+
+
+def _with_drains_after_delivery(change: ChangePlan) -> ChangePlan:
+    tasks, waits = [], False
+    for task in change.tasks:
+        waits = waits or task.kind == "visit_node"
+        tasks.append(replace(task, needs_delivery=True) if waits else task)
+    return replace(change, tasks=tuple(tasks))
 
 
 def _with_dates(
