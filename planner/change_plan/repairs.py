@@ -59,6 +59,11 @@ REPAIRS: dict[FaultKind, RepairType] = {
 }
 
 
+def needs_repairs(today: Plan) -> bool:
+    faults = (*faults_preventing_drain(today), *serious_faults(today))
+    return any(fault.kind in REPAIRS for fault in faults)
+
+
 def with_repairs(plan: Plan, change: ChangePlan) -> ChangePlan:
     """Insert the repairs before the preparation, whose checks need a healthy cluster."""
     today = plan.baseline
