@@ -56,6 +56,8 @@ class TaskKeys:
                 yield f"batch-{work.batch}"
             case kinds.MoveStorage() if replacement_lun(work):
                 yield "new-lun"
+            case kinds.SetTemporaryWitness():
+                yield "temporary"
             case kinds.Reconnect():
                 yield "reconnect"
             case kinds.ChangeSettings():

@@ -86,6 +86,7 @@ def _prepare_surroundings(backlog: Backlog) -> None:
 def _protect_quorum(backlog: Backlog) -> None:
     if storage.has_witness(backlog.target) and not storage.witness_awaits_mpio(backlog):
         storage.set_witness(backlog)
+        storage.set_temporary_witness(backlog)
 
 
 def add_domain_controllers(backlog: Backlog) -> None:

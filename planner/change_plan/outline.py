@@ -73,7 +73,8 @@ def recorded_names(plan: Plan) -> dict[str, str]:
     names = {}
     counts: Counter[str] = Counter()
     for task in rearranged({task.key: task for task in change.tasks}, change.suggested_order):
-        if task.kind in ("own", "move_vms", "repair"):
+        is_temporary = isinstance(task.work, kinds.SetTemporaryWitness)
+        if is_temporary or task.kind in ("own", "move_vms", "repair"):
             names[task.key] = task.key
             continue
         # Stored progress calls all work by hand "manual", whether or not it has a procedure.
@@ -116,6 +117,8 @@ def _scope(work: kinds.Work) -> list[str]:
             return [change.field for change in work.differences]
         case kinds.CableArray():
             return [port.name for port in work.ports]
+        case kinds.SetTemporaryWitness():
+            return ["temporary"]
         case kinds.SetWitness():
             return [work.new.type or ""]
         case kinds.AddVolumes():
