@@ -57,6 +57,7 @@ def planned_trials(change: ChangePlan) -> tuple[Trial, ...]:
         trials.append(Trial(removals[0].number, 1, "one business day"))
     if after_pilot := change.waves[1:]:
         trials.append(Trial(after_pilot[0].number, 1, "one business day"))
+    moves_storage = any(task.kind == "move_storage" for task in change.tasks)
     for task in change.tasks:
         if task.kind == "raise_functional_level":
             trials.append(Trial(task.number, 3, "a few days"))
@@ -67,6 +68,8 @@ def planned_trials(change: ChangePlan) -> tuple[Trial, ...]:
         elif isinstance(task.work, RetireHosts | EnableCompatibility):
             if days := task.work.rollback_days:
                 trials.append(Trial(task.number, 0, pluralize(days, "day"), days_after_waves=days))
+        elif task.kind == "remove_array" and moves_storage:  # The moved VMs need a backup.
+            trials.append(Trial(task.number, 1, "one business day"))
         elif task.kind == "retire_cluster":
             trials.append(Trial(task.number, 10, "two weeks"))
     return tuple(trials)
