@@ -119,6 +119,7 @@ def _repair_task(work: Repair, cluster: Plan) -> Task:
         minutes=minutes,
         attended_minutes=minutes,
         downtime_minutes=0,
+        is_urgent=True,
         reason=DO_NOT_WAIT if work.holds_up_work else "",
     )
 

@@ -13,7 +13,7 @@ from planner.change_plan.kept_hosts.sides import Sides
 from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.optional_tests import OptionalTest
-from planner.change_plan.timetable import date_range
+from planner.change_plan.timetable import AS_SOON_AS_POSSIBLE, date_range
 from planner.change_plan.work import AddNode, Kind, Own, RetireCluster, VisitNode, Work
 from planner.core.formatting import and_list, pluralize
 from planner.core.plan import Plan
@@ -75,6 +75,7 @@ class Task:
     attended_minutes: int | None = None
     downtime_minutes: int | None = None
     needs_delivery: bool = False  # It uses something that has to be bought.
+    is_urgent: bool = False
     window_of: Neighbor | None = None  # The consultant keeps it in that task's window.
     window: datetime.date | None = None
     starts_on: datetime.date | None = None
@@ -115,8 +116,15 @@ class Task:
         return self.work.sides_after if isinstance(self.work, ReuseHost) else self.sides
 
     @property
+    def is_due_now(self) -> bool:
+        """Return whether the task has no date only because it should not wait for its turn."""
+        return self.starts_on is None and self.planned_on is not None
+
+    @property
     def when(self) -> str:
         """Return a phrase such as "8 to 10 March 2027", or "" without dates."""
+        if self.is_due_now:
+            return AS_SOON_AS_POSSIBLE
         return date_range(self.starts_on, self.ends_on) if self.starts_on and self.ends_on else ""
 
     @property
@@ -261,7 +269,7 @@ def task_numbers(tasks: list[Task] | tuple[Task, ...]) -> str:
 
 def first_day_of(tasks: Iterable[Task]) -> datetime.date | None:
     """Return the earliest day, which need not be the first task's if work was done out of order."""
-    return min(filter(None, (task.starts_on for task in tasks)), default=None)
+    return min(filter(None, (task.starts_on or task.planned_on for task in tasks)), default=None)
 
 
 def last_day_of(tasks: Iterable[Task]) -> datetime.date | None:

@@ -3,7 +3,7 @@
 from planner.analysis.capacity.array_space import volumes_by_array
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.change_plan.states import Operation, States
-from planner.change_plan.work import ExtendVolumes
+from planner.change_plan.work import ExtendVolumes, SetWitness
 from planner.core.added_parts import increase
 from planner.core.hosted_arrays import hosted_arrays
 from planner.core.plan import Plan
@@ -25,6 +25,10 @@ def is_urgent(states: States, operation: Operation) -> bool:
     if uses_drives and any(other.work.kind in ADDS_POOL_SPACE for other in states.operations):
         return False
     return not _needs_expansion(states, growth_gib)
+
+
+def adds_missing_witness(operation: Operation) -> bool:
+    return isinstance(operation.work, SetWitness) and operation.work.old.type == "none"
 
 
 def _full_volumes(today: Plan) -> set[str]:

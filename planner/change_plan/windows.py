@@ -1,9 +1,9 @@
 """Dates every task, and fills the client's maintenance windows with those that need one."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from datetime import date
-from itertools import groupby
+from itertools import groupby, takewhile
 
 from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.scheduler import Scheduler
@@ -39,12 +39,16 @@ def _dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None) -> Change
     scheduler = Scheduler(change, plan, dates)
     groups: Sequence[Group] = scheduler.groups
     days = working_days(plan.work)
+    # Recorded progress brings dates too, but only a proposal says when the work may begin.
+    counts_back = dates is None or (dates.finished and not (dates.delivery or dates.work_from))
     if dates is None and (start := scheduler.own_start(days)):
         dates = ProjectDates(start)
     if dates:
         planned = scheduler.planned_spans(days, dates)
         groups, spans = scheduler.with_progress(days, planned)
         change = replace(change, tasks=_with_dates(scheduler, groups, planned, spans, days))
+        if counts_back:
+            change = _without_urgent_dates(change, scheduler.finished)
     elif scheduler.window:
         spans = scheduler.planned_spans(WorkingDays(), ProjectDates(ANY_MONDAY))
     if scheduler.window is None:
@@ -61,6 +65,17 @@ def _with_drains_after_delivery(change: ChangePlan) -> ChangePlan:
         waits = waits or task.kind == "visit_node"
         tasks.append(replace(task, needs_delivery=True) if waits else task)
     return replace(change, tasks=tuple(tasks))
+
+
+def _without_urgent_dates(change: ChangePlan, finished: Collection[int]) -> ChangePlan:
+    """Clear the dates up to the last urgent task, which would wait until the first window's eve."""
+    early = takewhile(lambda task: not (task.window or task.needs_delivery), change.tasks)
+    count = max((task.number for task in early if task.is_urgent), default=0)
+    undated = (
+        task if task.number in finished else replace(task, starts_on=None, ends_on=None)
+        for task in change.tasks[:count]
+    )
+    return replace(change, tasks=(*undated, *change.tasks[count:]))
 
 
 def _with_dates(
@@ -108,7 +123,9 @@ def _periods(
     for is_in_window, groups in groupby(all_groups, lambda group: group.is_in_window):
         if not is_in_window:
             between = [tasks[group.tasks[0].number - 1] for group in groups]
-            for _, run in groupby(between, lambda task: delivery and task.needs_delivery):
+            for _, run in groupby(
+                between, lambda task: (task.is_due_now, delivery and task.needs_delivery)
+            ):
                 yield _period(list(run))
             continue
         for group in groups:
@@ -128,4 +145,5 @@ def _period(tasks: Sequence[Task]) -> Period:
         minutes=sum(task.minutes for task in tasks),
         day=first_day_of(tasks),
         last_day=last_day_of(tasks),
+        is_due_now=tasks[0].is_due_now,
     )
