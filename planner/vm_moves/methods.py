@@ -121,8 +121,8 @@ METHODS = {
             "snapshots, BSD guests, or guests older than Windows Server 2012 R2 or Windows 10."
         ),
         warning=(
-            "This method requires the VMware VDDK, which Broadcom stopped offering for download "
-            "in August 2026."
+            "This method requires VMware VDDK 8.0.3, which Broadcom stopped offering for download "
+            "in August 2026. Microsoft then advised customers to stop evaluating the tool."
         ),
         last_step="Start the cutover, which shuts down the VMs and copies the final changes",
         copies="in_advance",

@@ -132,7 +132,7 @@ def firmware_notes(plan: Plan) -> Iterator[str]:
     if not at_least(plan.oldest_version, "2012r2"):
         yield "This Windows Server version can start only VMs with BIOS firmware."
         return
-    yield "Use generation 1 for a VM with BIOS firmware and generation 2 for one with UEFI."
+    yield "A VM with BIOS firmware needs generation 1, and one with UEFI needs generation 2."
     if bios_only := _bios_only_names(plan):
         yield (
             f"The guest OS of {bios_only} always requires generation 1, so if the source VM uses "

@@ -75,8 +75,7 @@ def _convert(plan: Plan, methods: Sequence[Method]) -> Iterator[Step]:
         how=source_notes(plan),
         expected="Each VM has a valid backup and no snapshots, and its settings are recorded.",
     )
-    for method in methods:
-        yield from tools.before_cutover(plan, method)
+    yield from tools.before_cutover(plan, methods)
     if any(method != "wac" for method in methods):
         yield _shut_down(plan)
     for method in methods:

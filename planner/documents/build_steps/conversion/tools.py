@@ -4,7 +4,7 @@ They follow the Veeam 13 user guide, and Microsoft's pages on converting VMware 
 Machine Manager and with Windows Admin Center.
 """
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from planner.core.plan import Plan
 from planner.documents.build_steps.conversion.notes import (
@@ -52,24 +52,30 @@ def fixed_disk_note(plan: Plan, method: Method) -> str:
     )
 
 
-def before_cutover(plan: Plan, method: Method) -> Iterator[Step]:
-    if method == "instant_recovery":
+def before_cutover(plan: Plan, methods: Collection[Method]) -> Iterator[Step]:
+    if any(may_run_from_backup(plan, method) for method in methods):
+        is_converted = source_platform(plan) != "hyper_v"
         yield once(
             "Back up the VMs and rehearse the recovery",
             TOOL,
             key="rehearse-instant-recovery",
             how=(
-                "Before the first wave, add the new cluster to Veeam's backup infrastructure.",
-                "Linux VMs must mount their file systems by UUID. Their recovery uses a helper "
-                "appliance, which the backup server must be able to reach."
-                if possible_linux_vms(plan) and source_platform(plan) != "hyper_v"
+                "Before the first wave, add the new cluster to the backup software.",
+                "With Veeam, Linux VMs must mount their file systems by UUID. Their recovery uses "
+                "a helper appliance, which the backup server must be able to reach."
+                if possible_linux_vms(plan) and is_converted
                 else "",
                 "Take a full backup in advance, and an incremental one on the day of the wave.",
-                "Rehearse Instant Recovery without a network, and then discard the test VMs.",
+                "Rehearse each VM's recovery without a network (with Veeam, use Instant Recovery), "
+                "and then discard the test VMs.",
+                "Check each test VM's generation. Veeam derives it from the partitions, so a GPT "
+                "disk can give a VM with BIOS firmware generation 2, in which it does not start."
+                if is_converted
+                else "",
             ),
             expected="Each VM has started from its backup, and no rehearsal is still running.",
         )
-    elif method == "scvmm":
+    if "scvmm" in methods:
         yield once(
             "Prepare the conversion with VMM",
             TOOL,
@@ -83,14 +89,14 @@ def before_cutover(plan: Plan, method: Method) -> Iterator[Step]:
             ),
             expected="VMM lists the wave's VMs and the new nodes.",
         )
-    elif method == "wac":
+    if "wac" in methods:
         yield once(
             "Synchronize the running VMs",
             TOOL,
             key="synchronize-vms",
             how=(
-                "Before the first wave, install the VM Conversion extension, PowerCLI, the VMware "
-                "VDDK and the Visual C++ runtimes on the Windows Admin Center gateway.",
+                "Before the first wave, install the VM Conversion extension, PowerCLI, VMware "
+                "VDDK 8.0.3 and the Visual C++ runtimes on the Windows Admin Center gateway.",
                 "Enable Changed Block Tracking, and leave VMware Tools running until the cutover.",
                 "Synchronize up to 10 VMs at a time to cluster storage, where they take up space "
                 f"from then on. {' '.join(disk_notes(plan))}",
