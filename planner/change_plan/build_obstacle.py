@@ -7,6 +7,8 @@ from planner.core.caching import once_per_plan
 from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
 
+VALID_BUT_REFUSED = "The design is valid, but the migration cannot be done as planned."
+
 
 @once_per_plan
 def is_refused(plan: Plan) -> bool:

@@ -7,7 +7,7 @@ import argparse
 import json
 import sys
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 import clusterwright
@@ -88,11 +88,24 @@ def _check_file(
         _print_json_line({"file": file, **report_json})
     elif options.format == "text":
         lines = finding_lines(plan, [read_finding(finding) for finding in findings])
-        print_lines([*headlines, *lines])
+        print_lines([*headlines, *_refusal(plan, report_json["verdict"]), *lines])
     if options.omit_accepted:
         findings = [finding for finding in findings if not _is_waived(finding)]
     exit_code = NOT_ACCEPTABLE if _fails(report_json, options.fail_on) else OK
     return exit_code, CheckedFile(file, data, findings)
+
+
+def _refusal(plan: Plan, verdict: str) -> Iterator[str]:
+    """Yield why a migration is impossible. The verdict judges only the finished cluster."""
+    if not plan.moves_from_hosts:
+        return
+    # Other plans need not wait for the task planner to load.
+    from planner.change_plan.build_obstacle import VALID_BUT_REFUSED, build_obstacle
+
+    if obstacle := build_obstacle(plan):
+        is_valid = verdict == "supported"
+        lead = VALID_BUT_REFUSED if is_valid else "The migration cannot be done as planned."
+        yield f"  {lead} {obstacle}"
 
 
 def _fetch_stored_report(code: str, options: argparse.Namespace) -> tuple[Plan, dict[str, Any]]:

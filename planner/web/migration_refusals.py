@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from planner.change_plan.build_obstacle import build_obstacle, is_refused
+from planner.change_plan.build_obstacle import VALID_BUT_REFUSED, build_obstacle, is_refused
 from planner.change_plan.kept_hosts.obstacles import Subject, obstacles_by_subject
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
@@ -34,5 +34,5 @@ def migration_refusals(plan: Plan) -> tuple[Refusal, ...]:
 def supported_unless_refused(report: Report) -> str:
     """Explain the verdict Supported, which judges the finished cluster and not the way to it."""
     if is_refused(report.plan):
-        return "The design is valid, but the migration cannot be done as planned."
+        return VALID_BUT_REFUSED
     return supported_sentence(report)
