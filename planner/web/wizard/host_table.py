@@ -215,6 +215,11 @@ def _describe_reuse(plan: Plan, hosts: Sequence[OldHost]) -> list[str]:
     added_gib = added_memory_gib(nodes[0])
     upgrade = f", with {gib(added_gib)} more memory" if added_gib else ""
     sentences = [f"{subject} emptied and reinstalled as {names}{upgrade}."]
+    if source_platform(plan) == "hyper_v":
+        sentences.append(
+            "In this plan, a host cannot join as it is, because the steps need a clean "
+            "installation to give all nodes the same networks and storage paths."
+        )
     if needs_boot_drives(hosts[0]):
         sentences.append("Boot drives are ordered, because Windows cannot use this boot device.")
     return sentences
