@@ -67,7 +67,7 @@ class ReusingEngineer(Engineer):
     def do(self, step, computers=()):
         """Type a step's commands on the computers that are printed beside it."""
         if step.number in self.repeats:
-            printed = self.printed[self.repeats[step.number].split()[2]][0]
+            printed = self.printed[self.repeats[step.number].number][0]
             place = " ".join(step.nodes) or step.where
         else:
             printed = self.printed[step.number][0]

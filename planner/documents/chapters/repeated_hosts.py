@@ -6,6 +6,7 @@ Commands, tables and warnings about erasure are never left for the engineer to a
 import re
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
+from typing import NamedTuple
 
 from planner.change_plan import change_plan
 from planner.change_plan.kept_hosts.work import ReuseHost
@@ -28,20 +29,29 @@ ALWAYS_IN_FULL = (
     "install",
 )
 HEADINGS = (
-    Heading("Step", 8, "text"),
-    Heading("Action", 45, "text"),
-    Heading("Instructions", 40, "text"),
+    Heading("Step", 14, "text"),
+    Heading("Action", 47, "text"),
+    Heading("Instructions", 32, "text"),
     Heading("Done", 7, "check"),
 )
 
 
-def repeated_steps(plan: Plan, steps: Sequence[Step]) -> Iterator[tuple[str, str]]:
-    """Pair the number of each repeated step with the sentence that replaces its instructions."""
+class Repetition(NamedTuple):
+    """The number of an earlier step, its place among all steps, and the servers to use instead."""
+
+    number: str
+    position: int
+    servers: str
+
+
+def repeated_steps(plan: Plan, steps: Sequence[Step]) -> Iterator[tuple[str, Repetition]]:
+    """Pair the number of each repeated step with the earlier step that has its instructions."""
     if not kept_hosts(plan):
         return
     joins = {
         task.key: task.work for task in change_plan(plan).tasks if isinstance(task.work, ReuseHost)
     }
+    positions = {step.number: position for position, step in enumerate(steps)}
     models: dict[Hashable, Step] = {}
     relabeled: set[str] = set()  # the tasks whose steps now call the host by its node's name
     for step in steps:
@@ -60,7 +70,7 @@ def repeated_steps(plan: Plan, steps: Sequence[Step]) -> Iterator[tuple[str, str
             swap = f"{work.host.name} in place of {earlier.host.name}"
         elif len(step.nodes) > 1:
             swap = all_names(step.nodes)
-        yield step.number, f"Repeat step {model.number} with {swap}."
+        yield step.number, Repetition(model.number, positions[model.number], swap)
 
 
 def _content(step: Step, own_names: re.Pattern[str]) -> Hashable:
@@ -72,23 +82,45 @@ def _content(step: Step, own_names: re.Pattern[str]) -> Hashable:
     return tuple(parts)
 
 
-def with_short_hosts(blocks: Iterable[Block], repeats: Mapping[str, str]) -> Iterator[Block]:
+def with_short_hosts(blocks: Iterable[Block], repeats: Mapping[str, Repetition]) -> Iterator[Block]:
     def is_repeated(block: Block) -> bool:
         return isinstance(block, StepBlock) and block.number in repeats
 
     for are_repeated, run in groupby(blocks, is_repeated):
         if are_repeated:
-            rows = (_row(block, repeats) for block in run if isinstance(block, StepBlock))
+            steps = (block for block in run if isinstance(block, StepBlock))
+            rows = (_row(neighbors, repeats) for neighbors in _neighbors(steps, repeats))
             yield Table("", HEADINGS, tuple(rows), dense=True)
         else:
             yield from run
 
 
-def _row(block: StepBlock, repeats: Mapping[str, str]) -> tuple[TableCell, ...]:
-    done_on = block.boxes[-1].done_on if all(box.done_on for box in block.boxes) else ""
+def _neighbors(
+    blocks: Iterable[StepBlock], repeats: Mapping[str, Repetition]
+) -> list[list[StepBlock]]:
+    """Group the steps that repeat consecutive ones with the same servers."""
+    groups: list[list[StepBlock]] = []
+    expected = None
+    for block in blocks:
+        _, position, servers = repeats[block.number]
+        if (position, servers) != expected:
+            groups.append([])
+        groups[-1].append(block)
+        expected = position + 1, servers
+    return groups
+
+
+def _row(blocks: Sequence[StepBlock], repeats: Mapping[str, Repetition]) -> tuple[TableCell, ...]:
+    first, last = blocks[0].number, blocks[-1].number
+    numbers, earlier = first, f"step {repeats[first].number}"
+    if len(blocks) > 1:
+        numbers = f"{first} to {last}"
+        earlier = f"steps {repeats[first].number} to {repeats[last].number}"
+    days = [box.done_on for block in blocks for box in block.boxes]
+    done_on = days[-1] if all(days) else ""
     return (
-        TableCell(block.number),
-        TableCell(" · ".join((block.title, *block.tags))),
-        TableCell(repeats[block.number]),
+        TableCell(numbers),
+        TableCell(". ".join(block.title for block in blocks)),
+        TableCell(f"Repeat {earlier} with {repeats[first].servers}."),
         TableCell(done_on, "text" if done_on else "check"),
     )

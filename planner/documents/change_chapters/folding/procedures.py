@@ -8,6 +8,7 @@ from typing import NamedTuple
 from planner.change_plan import change_plan
 from planner.change_plan.work import RaiseFunctionalLevel, UpdateVmVersions, UpgradeWindows
 from planner.core.plan import Plan
+from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.name_lists import name_pattern
 from planner.documents.change_chapters.folding.alignment import align
 from planner.documents.change_chapters.folding.steps import (
@@ -101,10 +102,7 @@ def _commands(turns: Sequence[Turn]) -> Iterator[str]:
 
 def _similar_turns(turns: Sequence[Turn], likeness: Likeness) -> list[list[Turn]]:
     contents = {turn: Counter(_contents(turn, likeness)) for turn in turns}
-    outlines = {
-        turn: tuple(likeness.of_step(step) for step in turn.steps if not step.is_own)
-        for turn in turns
-    }
+    outlines = {turn: tuple(map(likeness.of_step, _usual_steps(turn))) for turn in turns}
 
     def are_similar(one: Turn, other: Turn) -> bool:
         if one.task.kind != other.task.kind or one.task.kind == "repair":
@@ -142,8 +140,12 @@ def _numbers_ascend(outlines: Sequence[tuple[Hashable, ...]]) -> bool:
     return first_users == sorted(first_users)
 
 
+def _usual_steps(turn: Turn) -> list[Step]:
+    """Return the steps that define a procedure. Own and optional ones are printed between them."""
+    return [step for step in turn.steps if not (step.is_own or step.optional)]
+
+
 def _contents(turn: Turn, likeness: Likeness) -> Iterator[Hashable]:
-    for step in turn.steps:
-        if not step.is_own:
-            step_key = likeness.of_step(step)
-            yield from ((step_key, likeness.of_part(part)) for part in flat_body(step))
+    for step in _usual_steps(turn):
+        step_key = likeness.of_step(step)
+        yield from ((step_key, likeness.of_part(part)) for part in flat_body(step))
