@@ -16,6 +16,7 @@ from planner.documents.build_steps.waves.methods import uses_move_vm
 from planner.documents.build_steps.waves.route import Route, existing_hosts
 from planner.documents.build_steps.waves.standalone import route_from_hosts
 from planner.documents.content.steps import Instruction
+from planner.vm_moves.choices import wanted_methods
 
 FIRST_STEP = "prepare-migration"
 RETIRE_HOSTS = "retire-hyper-v-hosts"
@@ -24,6 +25,10 @@ OUTSIDE_CONTROLLER = "Check that a domain controller will keep running outside t
 
 def keeps_controller_outside(plan: Plan) -> bool:
     return plan.directory.mode != "workgroup" and plan.directory.controller_outside is not False
+
+
+def needs_migration_share(plan: Plan) -> bool:
+    return (plan.is_migration or plan.moves_from_hosts) and "hyper_v" in wanted_methods(plan)
 
 
 def prepare_replacement(plan: Plan) -> Iterator[Step]:
