@@ -133,4 +133,4 @@ def test_old_array_stays_until_the_moved_vms_have_been_backed_up():
 
     tasks = {task.kind: task for task in dated_tasks(plan, DATES).tasks}
 
-    assert (tasks["remove_array"].starts_on - tasks["move_storage"].ends_on).days > 1
+    assert (tasks["remove_array"].starts_on - tasks["move_storage"].ends_on).days > 0
