@@ -11,7 +11,7 @@ from planner.change_plan.new_cluster.copying import FAST_GB_PER_HOUR, SLOW_GB_PE
 from planner.designer.answering import answers_of, change_answers
 from planner.schema import FixedWave, MaintenanceWindow, MigrationChoices, OwnWork
 from tests.change_plan.migrations import wave_with, waves, with_work
-from tests.support.kept_hosts import ESXI_HOSTS, three_esxi_hosts
+from tests.support.kept_hosts import ESXI_HOSTS, one_kept_host, three_esxi_hosts
 from tests.support.running import running_cluster
 
 LARGE_FIRST = "Archive: 1 x 2/8/700; Mail: 1 x 2/8/600; Web: 45 x 2/4/60"
@@ -117,6 +117,13 @@ def test_domain_controller_stays_with_the_other_vms_until_a_second_node_has_join
     exposed = tasks_that_strand_vms(as_stored(plan))
     assert exposed
     assert all("domain" in task.risk for task in exposed)
+
+
+def test_last_domain_controller_of_a_single_host_moves_with_the_last_vms():
+    plan = one_kept_host(vms="DC: 2 x 2/4/60; App: 11 x 2/8/90", domain_controllers="inside")
+
+    assert sizes(plan) == [1, 6, 6]
+    assert not tasks_that_strand_vms(plan)
 
 
 @cache
