@@ -29,9 +29,9 @@ ALWAYS_IN_FULL = (
     "install",
 )
 HEADINGS = (
-    Heading("Step", 14, "text"),
-    Heading("Action", 47, "text"),
-    Heading("Instructions", 32, "text"),
+    Heading("Step", 15, "text"),
+    Heading("Action", 36, "text"),
+    Heading("Instructions", 42, "text"),
     Heading("Done", 7, "check"),
 )
 
