@@ -37,13 +37,14 @@ INVENTED = plans().map(with_fewer_vms)
 BENT = bent_plans(handy(REAL)).map(with_fewer_vms)
 
 
-def for_any(strategy, few, many):
+def for_any(strategy, few, many, sample=None):
     """Return a decorator that runs a Hypothesis test on values from ``strategy``, twice.
 
     The normal run tries at most ``few`` cases. The second run is marked as slow and tries more, up
-    to ``many`` if ``TEST_EXHAUSTIVE=1`` is set.
+    to ``many`` if ``TEST_EXHAUSTIVE=1`` is set. Otherwise, ``sample`` can set their number.
     """
-    more = max(many if EXHAUSTIVE else min(count_cases(many), MAX_SLOW_CASES), 2 * few)
+    usual_sample = max(min(count_cases(many), MAX_SLOW_CASES), 2 * few)
+    more = count_cases(many, sample or usual_sample)
     counts = [min(few, EVERYDAY_CASES), pytest.param(more, marks=pytest.mark.very_slow)]
 
     def decorate(test):

@@ -94,12 +94,12 @@ WEAKNESSES = {
 }
 
 
-def for_any_cluster(exhaustive, everyday=EVERYDAY_CLUSTERS):
+def for_any_cluster(exhaustive, everyday=EVERYDAY_CLUSTERS, sample=None):
     """Return a decorator that runs a test once for each ``seed`` of a fixed series.
 
     ``count_cases`` decides how many of the ``exhaustive`` seeds run. All but a few are slow tests.
     """
-    seeds = range(count_cases(exhaustive))
+    seeds = range(count_cases(exhaustive, sample))
     if chosen := os.environ.get("TEST_CLUSTERS"):
         first, _, last = chosen.partition("-")
         seeds = range(int(first), int(last or first) + 1)

@@ -9,12 +9,18 @@ REDUCTION_FACTOR = 10
 ENTRY_POINTS = {"planner.cli.__main__", "planner.wsgi"}  # Importing these starts a program.
 
 
-def count_cases(exhaustive):
+def count_cases(exhaustive, sample=None):
     """Return how many cases a slow test should run.
 
-    This is ``exhaustive`` if ``TEST_EXHAUSTIVE=1`` is set, and a tenth of it otherwise.
+    This is ``exhaustive`` if ``TEST_EXHAUSTIVE=1`` is set, and a tenth of it otherwise. A test
+    whose cases are expensive can set a smaller ``sample``.
     """
-    return exhaustive if EXHAUSTIVE else exhaustive // REDUCTION_FACTOR
+    return exhaustive if EXHAUSTIVE else sample or exhaustive // REDUCTION_FACTOR
+
+
+def select_cases(cases, *, exhaustive_only):
+    """Return the cases to run, including ``exhaustive_only`` if ``TEST_EXHAUSTIVE=1`` is set."""
+    return [case for case in cases if EXHAUSTIVE or case not in exhaustive_only]
 
 
 def make_hypothesis_deterministic():
