@@ -1,8 +1,10 @@
-"""Tests the migrations that fill in step keys, hardware, owners and the stage of stored plans."""
+"""Tests the migrations that rename models and fill in step keys, hardware, owners and stages."""
 
 from contextlib import contextmanager
 
 import pytest
+from django.apps import apps
+from django.db import connection
 
 from planner.documents.build_progress import ONCE, Task
 from planner.models import (
@@ -11,6 +13,7 @@ from planner.models import (
     Nic,
     NicRole,
     Node,
+    OutgoingEmail,
     Plan as PlanRow,
     SectionDocument,
     Storage,
@@ -19,6 +22,9 @@ from planner.schema import Certification
 from planner.services.build_records import mark_tasks_complete
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan
+from planner.services.teams.teams import create_team
+from tests.project.renamed_models import BEFORE_RENAMES, read_renamed_rows
+from tests.support import world
 from tests.support.builders import a_nic, a_node, a_plan, certified, example
 from tests.support.migrating import migrate
 from tests.support.projects import current_status
@@ -95,38 +101,51 @@ def published_project_without_link_stays_sent(team, alice):
     assert current_status(PlanRow.objects.get(pk=row.pk)).stage == "sent"
 
 
-@pytest.mark.django_db(transaction=True)
-def test_stored_plans_get_what_later_versions_store(latest, team, alice, bob, mallory, caplog):
-    """The cases share one trip through the migrations, which takes nearly all of the time."""
-    with (
-        records_get_the_key_of_their_title(team, alice),
-        plans_get_the_rows_that_a_save_writes_despite_a_damaged_plan(team, alice, caplog),
-        plan_is_owned_by_first_author_who_may_still_edit(team, alice, bob, mallory),
-        published_project_without_link_stays_sent(team, alice),
-    ):
-        try:
-            old = migrate(("planner", "0065_labels_in_us_english"))
-            arrays = list(old.get_model("planner", "StorageArray").objects.values_list("name"))
-        finally:
-            migrate(*latest)
-
-    assert arrays == [("MSA01",), ("SAN",)]
-
-
-@pytest.mark.django_db(transaction=True)
-def test_hardware_certified_for_another_version_becomes_unchecked(latest, team, alice):
+@contextmanager
+def hardware_certified_for_another_version_becomes_unchecked(team, alice):
     nics = (
         a_nic("Current", certification=certified("2019")),
         a_nic("Earlier", certification=certified("2016")),
         a_nic("Unlisted", certification=Certification(status="not_certified")),
     )
-    create_plan(team=team, plan=a_plan(a_node(nics=nics), windows_server="2019"), by=alice)
-
-    try:
-        old = migrate(("planner", "0084_drop_project_fields_of_plans"))
-        old.get_model("planner", "Nic").objects.filter(name="Earlier").update(is_certified=False)
-    finally:
-        migrate(*latest)
-
-    results = dict(Nic.objects.values_list("name", "is_certified"))
+    row = create_plan(team=team, plan=a_plan(a_node(nics=nics), windows_server="2019"), by=alice)
+    yield
+    results = dict(Nic.objects.filter(node__plan=row).values_list("name", "is_certified"))
     assert results == {"Current": True, "Earlier": None, "Unlisted": False}
+
+
+@pytest.mark.django_db(transaction=True)
+def test_stored_plans_get_what_later_versions_store_and_renames_keep_every_row(latest, caplog):
+    """The cases share one trip through the migrations, which takes nearly all of the time."""
+    there = world.build([each for each in world.ACTORS if each.name == "owner"])
+    OutgoingEmail.objects.create(to="jo@example.org", sealed="An email")
+    alice, bob, mallory = there.ours.owner, world.a_person("bob"), there.theirs.owner
+    team = create_team(name="Migrated", by=alice)
+    Membership.objects.create(team=team, user=bob, role="editor")
+
+    with (
+        records_get_the_key_of_their_title(team, alice),
+        plans_get_the_rows_that_a_save_writes_despite_a_damaged_plan(team, alice, caplog),
+        plan_is_owned_by_first_author_who_may_still_edit(team, alice, bob, mallory),
+        published_project_without_link_stays_sent(team, alice),
+        hardware_certified_for_another_version_becomes_unchecked(team, alice),
+    ):
+        before = read_renamed_rows(apps)
+        try:
+            old = migrate(BEFORE_RENAMES)
+            reverted = read_renamed_rows(old, old=True)
+            tables = connection.introspection.table_names()
+            arrays = old.get_model("planner", "StorageArray").objects.filter(plan__team=team.pk)
+            array_names = list(arrays.order_by("pk").values_list("name", flat=True))
+
+            old = migrate(("planner", "0084_drop_project_fields_of_plans"))
+            nics = old.get_model("planner", "Nic").objects
+            assert nics.filter(name="Earlier").update(is_certified=False) == 1
+        finally:
+            migrate(*latest)
+
+    assert array_names == ["MSA01", "SAN"]
+    assert [name for name, rows in before.items() if not rows] == []
+    assert ("planner_issue" in tables, "planner_release" in tables) == (True, False)
+    assert reverted == before
+    assert read_renamed_rows(apps) == before

@@ -18,8 +18,10 @@ from planner.services.plans.recycle_bin import move_to_recycle_bin
 from planner.services.plans.saving import save_plan
 from planner.services.projects.stages import enter_stage
 from planner.services.projects.status_cache import status_of
+from planner.services.teams.teams import create_team
 from tests.support.migrating import BEFORE_PROJECTS, migrate
 from tests.support.projects import a_bare_project, accept, plans_of, release
+from tests.support.world import a_person
 
 pytestmark = pytest.mark.django_db(transaction=True)
 CLIENT = Client(name="Contoso")
@@ -34,9 +36,9 @@ def stored_data(team, member, guest):
                 *(plans_of(row), row.project.first_plan, row.project.owner, row.is_closed),
                 *(status_of(row.project), current_offer(row), list(row.project.offers.all())),
             )
-            for row in PlanRow.objects.all()
+            for row in PlanRow.objects.filter(team=team)
         },
-        "options": dict(PlanRow.objects.values_list("pk", "option_of")),
+        "options": dict(PlanRow.objects.filter(team=team).values_list("pk", "option_of")),
         "shared": set(PlanRow.objects.visible_to(guest)),
         "recycle bin": set(PlanRow.objects.in_bin(member, Action.READ)),
         "releases": list(Release.objects.values()),
@@ -45,7 +47,21 @@ def stored_data(team, member, guest):
     }
 
 
+def store_what_only_the_old_tables_allowed(old_plans, rows, editor):
+    now = timezone.now()
+    old_plans.filter(pk=rows["A"].pk).update(letter="B", changed_at=now, changed_by=editor.pk)
+    old_plans.get(pk=rows["C"].pk).offers.create(document="{}", made_at=now, changed_at=now)
+
+
+def assert_irregular_project_was_repaired(team, author):
+    first, second, third = PlanRow.objects.filter(team=team).order_by("pk")
+    assert plans_of(first) == {"": first, "B": second}
+    assert (first.changed_at, first.changed_by) == (first.revisions.get().made_at, author)
+    assert (plans_of(third), current_offer(third).document) == ({"C": third}, "{}")
+
+
 def test_projects_survive_migrating_back_and_forth(latest, team, alice, bob, mallory):
+    """An irregular project of another team shares the trip, which takes most of the time."""
     sold, binned, reassigned = (a_bare_project(team, by, client=CLIENT) for by in (bob, alice, bob))
     for each in (sold, binned, reassigned):
         Guest.objects.create(plan=each["B"], user=mallory)
@@ -56,10 +72,15 @@ def test_projects_survive_migrating_back_and_forth(latest, team, alice, bob, mal
     row = reassigned["A"]
     plan = replace(row.document, client=Client(name="Fabrikam"))
     save_plan(row=row, plan=plan, version=1, by=alice, client_change=ClientChange.DIFFERENT)
+    carol = a_person("carol")
+    other_team = create_team(name="Irregular", by=carol)
+    irregular = a_bare_project(other_team, carol, options=3)
     before = stored_data(team, alice, mallory)
 
     try:
-        old = migrate(BEFORE_PROJECTS).get_model("planner", "Plan").objects.get(pk=sold["A"].pk)
+        old_plans = migrate(BEFORE_PROJECTS).get_model("planner", "Plan").objects
+        store_what_only_the_old_tables_allowed(old_plans, irregular, bob)
+        old = old_plans.get(pk=sold["A"].pk)
         assert (old.owner_id, old.ordered_at, old.offers.count()) == (bob.pk, ordered_at, 1)
         assert old.accepted_id == old.options.get().pk == sold["B"].pk
     finally:
@@ -67,21 +88,6 @@ def test_projects_survive_migrating_back_and_forth(latest, team, alice, bob, mal
 
     assert stored_data(team, alice, mallory) == before
     assert (before["shared"], before["recycle bin"]) == ({sold["B"]}, {binned["A"]})
-    assert Project.objects.count() == 3
+    assert_irregular_project_was_repaired(other_team, carol)
+    assert Project.objects.count() == 5  # The irregular project became two.
     assert not list(find_integrity_problems())
-
-
-def test_migration_handles_what_only_the_old_tables_allowed(latest, team, alice, bob):
-    rows, now = a_bare_project(team, alice, options=3), timezone.now()
-
-    try:
-        old = migrate(BEFORE_PROJECTS).get_model("planner", "Plan").objects
-        old.filter(pk=rows["A"].pk).update(letter="B", changed_at=now, changed_by=bob.pk)
-        old.get(pk=rows["C"].pk).offers.create(document="{}", made_at=now, changed_at=now)
-    finally:
-        migrate(*latest)
-
-    first, second, third = PlanRow.objects.order_by("pk")
-    assert plans_of(first) == {"": first, "B": second}
-    assert (first.changed_at, first.changed_by) == (first.revisions.get().made_at, alice)
-    assert (plans_of(third), current_offer(third).document) == ({"C": third}, "{}")

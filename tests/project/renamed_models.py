@@ -1,14 +1,8 @@
-"""Tests that the migrations that rename models and fields keep every row, forward and backward."""
+"""Reads the rows of the models and fields that migrations 0063 and 0064 rename."""
 
-import pytest
 from django.apps import apps
-from django.db import connection
 
-from planner.models import OutgoingEmail
-from tests.support import world
-from tests.support.migrating import migrate
-
-BEFORE = ("planner", "0062_client_changes_of_revisions")
+BEFORE_RENAMES = ("planner", "0062_client_changes_of_revisions")
 OLD_MODELS = {
     "Release": "Issue",
     "OutgoingEmail": "Letter",
@@ -36,7 +30,7 @@ ADDED_LATER = {
 }
 
 
-def read_rows(registry, *, old=False):
+def read_renamed_rows(registry, *, old=False):
     """Return the rows of every model that the migrations rename or whose fields they rename.
 
     The result is keyed by each model's current name. Models are looked up in the app registry
@@ -51,21 +45,3 @@ def read_rows(registry, *, old=False):
         model = registry.get_model("planner", OLD_MODELS.get(name, name) if old else name)
         rows[name] = list(model._base_manager.order_by("pk").values_list(*columns))
     return rows
-
-
-@pytest.mark.django_db(transaction=True)
-def test_renames_keep_every_row_when_migrated_back_and_forward(latest):
-    world.build([each for each in world.ACTORS if each.name == "owner"])
-    OutgoingEmail.objects.create(to="jo@example.org", sealed="An email")
-    before = read_rows(apps)
-
-    try:
-        reverted = read_rows(migrate(BEFORE), old=True)
-        tables = connection.introspection.table_names()
-    finally:
-        migrate(*latest)
-
-    assert [name for name, rows in before.items() if not rows] == []
-    assert ("planner_issue" in tables, "planner_release" in tables) == (True, False)
-    assert reverted == before
-    assert read_rows(apps) == before
