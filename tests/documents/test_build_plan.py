@@ -25,10 +25,12 @@ from planner.documents.prerequisites import prerequisites
 from planner.rules import check
 from planner.schema import Operations, Requirement
 from planner.sizing import quick_start
-from tests.documents.conftest import DESIGNS, INFO, ISSUED, example, html_of
+from tests.documents.conftest import DESIGNS, INFO, ISSUED, RARELY_PRINTED, example, html_of
+from tests.documents.corpus import document_named
 from tests.documents.proposal.reading import Html
 from tests.documents.proposal.test_sentences import ANSWERS
 from tests.support.builders import EXAMPLES, a_plan
+from tests.support.generated import select_cases
 
 # A two-node plan and a plan with open questions. The other plans are marked as slow.
 QUICK = ("article-3nic-iscsi", "half-done-2019")
@@ -48,7 +50,10 @@ def ink_box(page):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
-    [pytest.param(each, marks=() if each in QUICK else pytest.mark.very_slow) for each in NAMES],
+    [
+        pytest.param(each, marks=() if each in QUICK else pytest.mark.very_slow)
+        for each in select_cases(NAMES, exhaustive_only=RARELY_PRINTED)
+    ],
 )
 def test_build_plan_pdf_has_no_orphans_and_stays_within_its_margins(drawn, name):
     reader = pypdf.PdfReader(io.BytesIO(drawn(name)))
@@ -164,7 +169,9 @@ def test_rack_failure_is_reported_unknown_if_node_has_no_rack():
 
 
 def test_build_plan_never_shows_usage_as_n_of_0_when_capacity_is_zero():
-    assert " of 0" not in words_of(example("broken-everything"))
+    page = Html(document_html(document_named("example:broken-everything")))
+
+    assert " of 0" not in " ".join(page.text.split())
 
 
 def test_prerequisites_exclude_items_created_by_build_steps():

@@ -8,15 +8,18 @@ import pikepdf
 import pytest
 
 from tests.documents import ua
+from tests.documents.conftest import RARELY_PRINTED
 from tests.documents.tagged import Tagged
 from tests.documents.ua_faults import FAULTS, small_document
 from tests.documents.ua_links import parts_on_the_cover
 from tests.support.builders import EXAMPLES, example
+from tests.support.generated import select_cases
 
 DEFAULT = ("article-3nic-iscsi",)
+ALL = sorted(file.stem for file in EXAMPLES.glob("*.json"))
 NAMES = [
     pytest.param(name, marks=() if name in DEFAULT else pytest.mark.very_slow, id=name)
-    for name in sorted(file.stem for file in EXAMPLES.glob("*.json"))
+    for name in select_cases(ALL, exhaustive_only=RARELY_PRINTED)
 ]
 
 
