@@ -55,7 +55,7 @@ def test_pages_are_readable_with_read_only_database():
         cell = next((e for e in cells(route) if e.method == "GET" and e.needs and e.allowed), None)
         if cell:
             asked = cell.actor, "GET", there.address(route, cell.actor, cell.ownership)
-            usual[route] = asked, there.ask(*asked).status_code
+            usual[route] = asked, cell.expected
 
     refused = []
     with read_only():
