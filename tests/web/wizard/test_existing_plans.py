@@ -17,6 +17,7 @@ from planner.services.offers.options import add_option
 from planner.sizing import quick_start
 from planner.web.wizard.certification import models_of
 from tests.support.builders import EXAMPLES
+from tests.support.generated import EXHAUSTIVE
 from tests.support.stored import now
 from tests.web.wizard.pages import STEPS, example, open_step, step_after
 
@@ -65,7 +66,10 @@ def changes(page, plan):
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_one_change_per_step_takes_effect_and_changes_nothing_else(web, store, name):
+def test_one_change_per_step_takes_effect_and_changes_nothing_else(web, store, monkeypatch, name):
+    if name == "broken-everything" and not EXHAUSTIVE:
+        # With this many faults, each step would take seconds to find out which ones have a fix.
+        monkeypatch.setattr("planner.web.wizard.fixes.MAX_SEARCHED_FAULTS", 0)
     row = store(example(name))
     assert open_step(web, row).submit().row.version == 1
 
