@@ -16,7 +16,7 @@ from tests.build.planned import planned
 from tests.designs import DESIGNS
 from tests.designs.answered import ANSWERED, answered
 from tests.documents.build_steps.plans import of_version
-from tests.support.generated import EXHAUSTIVE
+from tests.support.generated import EXHAUSTIVE, select_cases
 
 # The simulator supports neither DHCP leases nor servers that are in a cluster before the build.
 NOT_SIMULATED = {"free_hypervisor_2019", "upgrading_2019"}
@@ -27,7 +27,8 @@ SIMILAR = {
     *("direct_fibre_2022", "roce_on_three_nodes_2022", "shared_sas_2012"),
     *("vendor_team_2008r2", "workgroup_2025", "switchless_2022", "switchless_three_2022"),
     *("campus_2025", "converged_direct_2025", "direct_iscsi_2022", "fibre_channel_2016"),
-    *("many_nics_2019", "pool_beside_iscsi_2022"),
+    *("many_nics_2019", "pool_beside_iscsi_2022", "fibre_channel_beside_smb_2022"),
+    *("three_nodes_2008r2", "two_sites"),
 }
 SKIPPED = NOT_SIMULATED if EXHAUSTIVE else NOT_SIMULATED | SIMILAR
 FULL_SIZE = "file_server_2012r2"  # always built with all VMs, so that they outnumber the nodes
@@ -61,11 +62,16 @@ def recorded(cluster):
 
 
 LONG = {"fibre_channel", "sas", "smb", "workgroup_2025", "quick_start"}  # similar to another kit
+BUILT_ELSEWHERE = {"quick_start"}  # The answer files below go through the same designer.
 GERMAN = {"storage_spaces_direct"}  # the kit with the most names that Windows translates
 
 
 @pytest.mark.parametrize(
-    "kit", [pytest.param(kit, marks=[pytest.mark.very_slow] * (kit in LONG)) for kit in KITS]
+    "kit",
+    [
+        pytest.param(kit, marks=[pytest.mark.very_slow] * (kit in LONG))
+        for kit in select_cases(KITS, exhaustive_only=BUILT_ELSEWHERE)
+    ],
 )
 def test_build_node_script_builds_planned_cluster_idempotently(delivered, kit):
     plan, language = KITS[kit](), "de-DE" if kit in GERMAN else "en-US"

@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.generated import count_cases
+
 ROOT = Path(__file__).resolve().parent.parent.parent
 
 pytestmark = pytest.mark.django_db
@@ -46,7 +48,10 @@ def test_concurrent_edits_survive_killed_web_workers():
 
 @pytest.mark.very_slow
 def test_no_data_is_lost_or_corrupted_when_any_process_is_killed():
-    table = printed("kills", "--kills", "8", "--seed", "3", "--ready", "60")
+    # Five kills interrupt each of the four operations, and then the whole service during a save.
+    kills = str(count_cases(8, sample=5))
 
-    assert table["kills"] == "8"
+    table = printed("kills", "--kills", kills, "--seed", "3", "--ready", "60")
+
+    assert table["kills"] == kills
     assert int(table["saves answered"]) > 0

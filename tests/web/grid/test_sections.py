@@ -17,7 +17,7 @@ from planner.web.grid.sections import PLAN_SECTIONS
 from planner.web.navigation import areas_of
 from tests.conftest import PASSWORD
 from tests.support.builders import EXAMPLES, a_plan, example
-from tests.support.generated import EXHAUSTIVE
+from tests.support.generated import EXHAUSTIVE, select_cases
 from tests.support.pages import form_data, tab_url
 from tests.support.stored import now
 
@@ -73,9 +73,14 @@ LONG = dict.fromkeys(
     ),
     pytest.mark.very_slow,
 )
+# These have the same kind of storage as a smaller example.
+SIMILAR = {"fc-8node-2025", "iscsi-6node-2022"}
 
 
-@pytest.mark.parametrize("name", [pytest.param(n, marks=LONG.get(n, ())) for n in NAMES])
+@pytest.mark.parametrize(
+    "name",
+    [pytest.param(n, marks=LONG.get(n, ())) for n in select_cases(NAMES, exhaustive_only=SIMILAR)],
+)
 def test_saving_every_page_unchanged_changes_nothing(web, stored, name):
     row = stored(name)
     before = now(row)
