@@ -100,7 +100,7 @@ def assert_hides_no_outage(plan):
             assert task.downtime != "none" or not calculated.stopped_vms
 
 
-@for_any_cluster(150, everyday=1)
+@for_any_cluster(150, everyday=1, sample=3)
 def test_edits_survive_a_change_of_the_design_and_hide_nothing(seed):
     random = seeded(f"own work {seed}")
     edited = with_random_work(change_with_tasks(random), random)

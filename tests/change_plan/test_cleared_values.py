@@ -135,7 +135,7 @@ def stopping_change(random):
             return plan
 
 
-@for_any_cluster(80, everyday=1)
+@for_any_cluster(80, everyday=1, sample=3)
 def test_clearing_any_value_does_not_hide_a_downtime(seed):
     random = seeded(seed)
     plan = stopping_change(random) if seed % 2 else random.choice(list(REASONS.values()))()

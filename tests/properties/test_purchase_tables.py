@@ -95,7 +95,7 @@ def test_purchases_for_a_classic_mistake_belong_to_the_named_design(answers):
     assert_documents_list_the_named_design(quick_start(answers))
 
 
-@for_any_cluster(60, everyday=1)
+@for_any_cluster(60, everyday=1, sample=3)
 def test_purchases_for_any_faulty_design_belong_to_the_named_design(seed):
     plan = any_cluster(seed, **MISTAKES[seed % len(MISTAKES)])
     if seed % 3 == 2:

@@ -22,6 +22,7 @@ from tests.recommendation.designs import faults
 from tests.support.any_plan import BENT, INVENTED, for_any
 from tests.support.builders import example
 from tests.support.clusters import any_cluster, for_any_cluster
+from tests.support.generated import select_cases
 
 AMOUNTS = {
     "memory": lambda node: node.memory_gib,
@@ -105,13 +106,13 @@ def test_declined_change_does_not_return_under_another_name(seed):
             )
 
 
-@for_any_cluster(400)
+@for_any_cluster(400, sample=16)
 def test_changes_to_any_design_are_sufficient_harmless_and_all_needed(seed):
     assert_keeps_promises(any_cluster(seed))
 
 
 @pytest.mark.parametrize(
-    "name", [*EXAMPLES, pytest.param("broken-everything", marks=pytest.mark.slow)]
+    "name", select_cases([*EXAMPLES, "broken-everything"], exhaustive_only={"broken-everything"})
 )
 def test_changes_to_an_example_are_sufficient_harmless_and_all_needed(name):
     assert_keeps_promises(example(name))
@@ -140,7 +141,7 @@ def test_lab_buys_only_what_removes_a_blocker(seed):
     assert all(Level.BLOCKER in {e.level for e in each.resolves} for each in bought)
 
 
-@for_any(INVENTED | BENT, few=20, many=1000)
+@for_any(INVENTED | BENT, few=20, many=1000, sample=15)
 def test_any_plan_that_can_be_stored_gets_a_storable_result_without_a_new_fault(plan):
     new = recommend(plan).plan
 

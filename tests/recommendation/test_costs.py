@@ -15,6 +15,7 @@ from planner.recommendation.costs import COSTS, cost
 from planner.sizing import quick_start
 from planner.sizing.node_size import CORES_PER_SOCKET, MEMORY_GIB
 from tests.recommendation.designs import client_cluster, faults
+from tests.support.generated import count_cases
 from tests.support.running import running_cluster
 
 
@@ -50,7 +51,7 @@ def lacks_capacity(plan):
     )
 
 
-@pytest.mark.parametrize("seed", range(16))
+@pytest.mark.parametrize("seed", range(count_cases(16, sample=6)))
 def test_advice_costs_little_more_than_the_best_of_an_exhaustive_search(seed):
     plan = overloaded_cluster(seed)
     start = start_change(plan) if plan.is_existing else plan

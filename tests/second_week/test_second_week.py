@@ -82,7 +82,7 @@ def seeds():
     if chosen := os.environ.get("TEST_WEEKS"):
         first, _, last = chosen.partition("-")
         return range(int(first), int(last or first) + 1)
-    return range(count_cases(80))
+    return range(count_cases(80, sample=5))
 
 
 def begin(week, person, weights):

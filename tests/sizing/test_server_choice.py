@@ -27,6 +27,7 @@ from planner.sizing.volumes import drives_for
 from tests.analysis.placement.cases import solved
 from tests.sizing.worked_examples import WITH_GIANT
 from tests.support.builders import a_vm, a_vm_disk
+from tests.support.generated import count_cases
 
 PRICES = LicensePrices(1176, 6771)
 SIZES_GIB = (1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48)
@@ -129,8 +130,8 @@ def test_node_count_matches_exact_solver():
 
 
 @pytest.mark.very_slow
-def test_node_count_matches_exact_solver_in_500_random_cases():
-    check_against_the_solver(range(1000, 1500))
+def test_node_count_matches_exact_solver_in_many_random_cases():
+    check_against_the_solver(range(1000, 1000 + count_cases(500, sample=100)))
 
 
 def test_servers_too_small_for_largest_vm_are_ruled_out():

@@ -11,6 +11,7 @@ from planner.rules import check
 from planner.sizing import quick_start
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.steps import BY_SLUG
+from tests.support.generated import count_cases
 from tests.web.wizard.designs import cards
 
 STEPS_PER_SEED = 8
@@ -109,7 +110,7 @@ def assert_complete(plan):
     assert [e.message for e in findings if e.rule.id.startswith(OWN_FAULTS)] == []
 
 
-@pytest.mark.parametrize("seed", range(24))
+@pytest.mark.parametrize("seed", range(count_cases(24, sample=12)))
 def test_any_hardware_gives_a_plan_with_it_or_a_message_beside_a_field(seed):
     random = Random(seed)  # noqa: S311  # test data
     version = random.choice(["2008r2", "2012r2", "2019", "2022", "2025"])
