@@ -4,6 +4,7 @@ Models must not import services, so ``PlannerConfig`` connects the signals below
 ``services.plans.hardware_saving``.
 """
 
+import warnings
 from collections.abc import Collection, Iterable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
@@ -13,7 +14,7 @@ from django.db import DEFAULT_DB_ALIAS
 from django.db.models.signals import post_save, pre_save
 from django.dispatch import Signal
 
-from planner.models.former_names.queries import CompatibleModel
+from planner.models.copied_rows import CopiedRow
 from planner.models.plans import Plan
 from planner.models.users import User
 
@@ -21,7 +22,7 @@ validate_edit = Signal()  # with ``pk`` and ``values``
 save_edit = Signal()  # with ``pk``, ``values`` and ``by``
 
 
-class EditableRow(CompatibleModel):
+class EditableRow(CopiedRow):
     """A row that saves only the fields that were assigned since it was loaded or last saved.
 
     Comparing with the loaded values would not do. It would ignore a value that is assigned again
@@ -52,6 +53,10 @@ class EditableRow(CompatibleModel):
         if self._is_new() or options.get("force_insert"):
             super().save(update_fields=update_fields, **options)
             return
+        for name, value in options.items():
+            is_usual_database = name == "using" and value in (None, DEFAULT_DB_ALIAS)
+            if not is_usual_database and name not in ("force_insert", "force_update"):
+                warnings.warn(f"save() ignores {name}={value!r}.", RuntimeWarning, stacklevel=2)
         requested = None if update_fields is None else frozenset(update_fields)
         if requested is not None:
             self._check_field_names(requested)

@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 
 import pytest
-from django.db.models import Case, Count, F, Max, Prefetch, Q, When
+from django.db.models import Case, Count, F, Max, Prefetch, Q, QuerySet, When
 
 from planner.models import Move, Node, Offer, Plan as PlanRow, Project, Revision, Team, User
 from planner.services.plans.saving import create_plan
@@ -24,7 +24,7 @@ def plans(team, alice, bob):
     Project.objects.filter(plans=plans["S"]).update(owner=bob)
     Move.objects.create(plan=plans["S"], file_name="vms.xlsx")
     for title, plan in plans.items():
-        PlanRow.objects.filter(pk=plan.pk).update(title=title)
+        QuerySet(PlanRow).filter(pk=plan.pk).update(title=title)
         plan.refresh_from_db()
     return plans
 
@@ -198,7 +198,8 @@ def test_other_options_cannot_clear_order(plans):
 
 
 def test_updates_accept_former_fields(plans, alice, bob):
-    assert PlanRow.objects.filter(owner=alice).update(owner=bob, client_name="Elm") == 3
+    with pytest.warns(RuntimeWarning):
+        assert PlanRow.objects.filter(owner=alice).update(owner=bob, client_name="Elm") == 3
     assert PlanRow.objects.filter(title="A").update(in_operation_at=F("ordered_at")) == 1
     plans["S"].owner, plans["S"].accepted_at = alice, MAY
     PlanRow.objects.bulk_update([plans["S"]], ["owner", "accepted_at"])

@@ -11,6 +11,7 @@ from types import SimpleNamespace
 
 import pytest
 from django.db import connection
+from django.db.models import QuerySet
 from django.utils import timezone
 
 from planner.models import Guest, Offer, Plan as PlanRow
@@ -112,7 +113,7 @@ def plan_copied_by_migration_has_intact_revisions_even_if_its_history_was_split(
     other = a_plan(a_node("split1"), client=Client(name="Fabrikam"))
     split = save_plan(row=split, plan=other, version=1, by=owner)
     split_plan(row=split, by=owner)
-    PlanRow.objects.filter(team=one.team).update(client_name="Fabrikam")
+    QuerySet(PlanRow).filter(team=one.team).update(client_name="Fabrikam")
     propose(one, A=one, B=split)
     propose(two, A=two, B=split)
     yield
@@ -148,7 +149,7 @@ def offered_plan_stays_visible_if_proposal_is_stored_on_plan_in_recycle_bin(plan
 @contextmanager
 def puts_plan_that_stores_proposal_in_project_but_not_plan_of_another_client(plan, owner):
     one, two, foreign = plan("one"), plan("two"), plan("foreign", client=Client(name="Contoso"))
-    PlanRow.objects.filter(team=one.team).exclude(pk=foreign.pk).update(client_name="Fabrikam")
+    QuerySet(PlanRow).filter(team=one.team).exclude(pk=foreign.pk).update(client_name="Fabrikam")
     propose(one, A=two, B=foreign)
     yield
     assert plans_of(one) == {"": one, "A": two}

@@ -10,6 +10,7 @@ import pytest
 from django.core.cache import cache
 from django.core.management import call_command
 from django.db import DatabaseError, connection
+from django.db.models import QuerySet
 from django.test import Client
 from django.utils.html import escape
 from psycopg import OperationalError, errors
@@ -60,7 +61,7 @@ def test_pages_are_readable_with_read_only_database():
     refused = []
     with read_only():
         with pytest.raises(DatabaseError):
-            PlanRow.objects.update(title="Written")
+            QuerySet(PlanRow).update(title="Written")
         for route, (asked, status) in usual.items():
             try:
                 readable = there.send(*asked).status_code == status

@@ -7,6 +7,7 @@ from dataclasses import replace
 from datetime import timedelta
 
 import pytest
+from django.db.models import QuerySet
 from django.utils import timezone
 
 from planner.models import Event, Guest, Plan as PlanRow
@@ -223,7 +224,7 @@ def test_splitting_plan_after_client_change_leaves_former_client_a_copy_of_whole
 def test_erasing_client_deletes_all_options_of_its_project(team, project, alice):
     change(project["A"], alice, client=Client(name="Contoso"))
     # as left by an older version
-    PlanRow.objects.filter(pk=project["B"].pk).update(client_name="Contoso Ltd")
+    QuerySet(PlanRow).filter(pk=project["B"].pk).update(client_name="Contoso Ltd")
     client = clients.client_named("Contoso")
 
     assert b"records/revision.json" in b"".join(client_archive(team, client, day="2026-12-23"))

@@ -59,8 +59,10 @@ def test_save_replaces_searchable_title_and_hardware_rows(team, alice, plan):
 def test_rebuild_hardware_command_restores_rows_from_plans(team, alice, plan, capsys):
     row = create_plan(team=team, plan=plan, by=alice)
     wanted = list(row.nodes.values_list("name", "model"))
-    row.nodes.all().delete()
-    row.nodes.create(name="Left over")
+    with pytest.warns(RuntimeWarning):
+        row.nodes.all().delete()
+    with pytest.warns(RuntimeWarning):
+        row.nodes.create(name="Left over")
 
     call_command("rebuild_hardware")
 

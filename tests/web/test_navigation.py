@@ -4,6 +4,7 @@ import re
 from dataclasses import replace
 
 import pytest
+from django.db.models import QuerySet
 from django.urls import reverse
 from lxml import html
 
@@ -145,7 +146,7 @@ def test_tabs_are_the_same_on_every_page_of_a_section(web, decided, paths):
 
 
 def test_client_page_shows_the_accepted_option_with_its_stage(web, team, decided):
-    PlanRow.objects.update(client_name="Contoso")
+    QuerySet(PlanRow).update(client_name="Contoso")
     clients = web.get(reverse("team-clients", args=[team.pk])).text
 
     page = web.get(re.search(r'href="([^"]+/clients/\w+/)"', clients)[1])

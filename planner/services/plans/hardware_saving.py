@@ -2,6 +2,7 @@
 
 from django.core.exceptions import PermissionDenied, ValidationError
 from django.db import transaction
+from django.db.models import QuerySet
 
 from planner.comparison import changes_summary
 from planner.models import Action, Hba, Membership, Nic, Plan as PlanRow, Role, User
@@ -38,7 +39,7 @@ def save_hardware(model: type[HardwareRow], pk: int, values: Columns, by: User |
         raise PermissionDenied(f"{author} does not have permission to edit this plan.")
 
     if name := edit.values.get("name"):  # With many other changes, it would look like new hardware.
-        model.objects.filter(pk=pk).update(name=name)
+        QuerySet(model).filter(pk=pk).update(name=name)
     summary = f"{SUMMARY}: {changes_summary(edit.plan, plan) or 'spelling'}"
     try:
         save_plan(row=row, plan=plan, version=row.version, by=author, summary=summary)

@@ -8,6 +8,8 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import Any, TypeVar
 
+from django.db.models import QuerySet
+
 from planner.core.grouping import by_key
 from planner.core.paths import Names, names_in, path
 from planner.core.plan import Plan
@@ -101,11 +103,11 @@ class _RowChanges:
     def write(self) -> None:
         for model, ids in self.deleted.items():
             if ids:
-                model.objects.filter(pk__in=ids).delete()
+                QuerySet(model).filter(pk__in=ids).delete()
         for (model, values), ids in self.updated.items():
-            model.objects.filter(pk__in=ids).update(**dict(values))
+            QuerySet(model).filter(pk__in=ids).update(**dict(values))
         for model in (Storage, Node, Hba, Nic, NicRole):  # A row needs the ID of its parent.
-            model.objects.bulk_create(self.inserted[model], BATCH_SIZE)
+            QuerySet(model).bulk_create(self.inserted[model], BATCH_SIZE)
 
 
 def _compare_nodes(changes: _RowChanges, row: PlanRow, wanted: list[NodeRows]) -> None:

@@ -1,6 +1,7 @@
 """Tests that searches and name comparisons ignore the case of all letters, on every database."""
 
 import pytest
+from django.db.models import QuerySet
 
 from planner.models import Plan as PlanRow, User
 from planner.schema import Client
@@ -37,7 +38,7 @@ def row(team, alice):
     ],
 )
 def test_search_ignores_only_letter_case(row, alice, title, query, is_found):
-    PlanRow.objects.update(title=title, client_name=None)
+    QuerySet(PlanRow).update(title=title, client_name=None)
 
     assert find_plans(alice, query).exists() is is_found
 
