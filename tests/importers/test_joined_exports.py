@@ -44,6 +44,21 @@ def test_same_vm_name_in_two_vcenters_counts_as_two_vms():
     assert rows(found) == [("DC01", ""), ("DC01", "")]
 
 
+def test_two_vcenters_in_one_export_keep_the_disks_of_their_own_vms():
+    vms = [
+        [f"DC-{center}", "poweredOn", "False", 4, 8192, 1, "PROD", "vm-1", center]
+        for center in "AB"
+    ]
+    disks = [
+        ["DC-A", "Hard disk 1", 100 * 1024, "True", "", "vm-1", "A"],
+        ["DC-B", "Hard disk 1", 500 * 1024, "True", "", "vm-1", "B"],
+    ]
+
+    found = read(workbook({"vInfo": [HEADS, *vms], "vDisk": [VDISK[0], *disks]}))
+
+    assert [[disk.size_gib for disk in vm.disks] for vm in found.machines] == [[100], [500]]
+
+
 def test_vms_without_ids_are_deduplicated_by_name_across_files_but_not_within_one_file():
     found = read("Name,RAM\nweb,8\nweb,4\ndb,8", "Name,RAM\nWEB,8\nweb,4\nweb,2\nnew,8")
 
