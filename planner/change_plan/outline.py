@@ -10,6 +10,7 @@ from planner.change_plan.differences import differences
 from planner.change_plan.keys import whole_task_key
 from planner.change_plan.own_order import rearranged
 from planner.change_plan.planning import change_plan
+from planner.change_plan.routines import ExpandArray
 from planner.core.baseline import devices, renamed_baseline
 from planner.core.caching import once_per_plan
 from planner.core.device_ids import DevicePath, device_ids
@@ -30,12 +31,14 @@ class TaskOutline(NamedTuple):
 
     ``scope`` names what it changes, which tells it from other tasks of its kind on its device.
     ``new_nodes`` are the names of the new servers that have joined the cluster by its end.
+    ``amount`` grows with the work within that scope, such as the memory that a node ends up with.
     """
 
     key: str
     recorded_name: str
     scope: frozenset[str]
     new_nodes: frozenset[str]
+    amount: float = 0
 
 
 @dataclass(frozen=True)
@@ -106,7 +109,23 @@ def _tasks(plan: Plan) -> Iterator[TaskOutline]:
             new_nodes |= {task.subject}
         if task.kind != "move_vms" and whole_task_key(task) == task.key:
             scope = frozenset(_scope(task.work))
-            yield TaskOutline(task.key, recorded_names(plan)[task.key], scope, new_nodes)
+            name = recorded_names(plan)[task.key]
+            yield TaskOutline(task.key, name, scope, new_nodes, _amount(task.work))
+
+
+def _amount(work: kinds.Work) -> float:
+    match work:
+        case kinds.VisitNode(changes_memory=True):
+            return work.new.memory_gib or 0
+        case kinds.ExtendVolumes():
+            return sum(change.new.size_gib or 0 for change in work.volumes)
+        case kinds.AddDrives():
+            return sum(drives.quantity for drives in work.drives)
+        case kinds.Repair():
+            return len(work.faults)
+        case ExpandArray():
+            return float(work.differences[0].new)
+    return 0
 
 
 def _scope(work: kinds.Work) -> list[str]:

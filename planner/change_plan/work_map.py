@@ -48,10 +48,15 @@ class WorkMap:
         return None if new_key is None else f"{action}{colon}{new_key}"
 
     def step_key(self, key: str) -> str | None:
-        """Translate the key under which the progress of a step or test is recorded."""
+        """Translate the key under which the progress of a step or test is recorded.
+
+        Progress does not carry over to a task that has gained work, whose steps are due again.
+        """
         if old := self._task_of_step(key):
             new = self._tasks[old.key]
-            return key.removesuffix(old.recorded_name) + new.recorded_name if new else None
+            if new is None or self._has_more_work(old, new):
+                return None
+            return key.removesuffix(old.recorded_name) + new.recorded_name
         # A build names devices in keys such as "expand-array:SAN01" and "fail-port:hv01/nic1".
         action, _, subject = key.partition(":")
         name, slash, part = subject.partition("/")
@@ -106,6 +111,10 @@ class WorkMap:
                 paired_old.add(old)
                 paired_new.add(new)
                 yield old.key, new
+
+    def _has_more_work(self, old: TaskOutline, new: TaskOutline) -> bool:
+        renamed_volumes = old.scope & (self._old.volumes - self._new.volumes)
+        return new.amount > old.amount or len(new.scope - old.scope) > len(renamed_volumes)
 
     def _is_same_work(self, old: TaskOutline, new: TaskOutline) -> bool:
         former_volumes = self._old.volumes - self._new.volumes
