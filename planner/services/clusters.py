@@ -14,7 +14,8 @@ from planner.services.moves import copy_move
 from planner.services.plans.saving import create_plan
 from planner.vmware.clusters import plan_of_cluster, split_export
 from planner.vmware.move_settings import ClusterSplit
-from planner.vmware.split_migration import with_hosts_still_kept, with_share_of_migration
+from planner.vmware.split_hardware import with_hardware_still_kept
+from planner.vmware.split_migration import with_share_of_migration
 
 
 @transaction.atomic
@@ -37,7 +38,7 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
     for part, licenses in zip(parts, shares, strict=True):
         cluster = replace(plan_of_cluster(without_baseline(plan), part), licenses=licenses)
         clusters.append(with_share_of_migration(cluster, plan, stored.inventory))
-    clusters = with_hosts_still_kept(clusters, plan)
+    clusters = with_hardware_still_kept(clusters, plan)
     rows = []
     for part, export, cluster in zip(parts, exports, clusters, strict=True):
         new = create_plan(

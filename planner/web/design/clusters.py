@@ -17,7 +17,7 @@ from planner.services.moves import change_settings
 from planner.vmware.clusters import DATABASES
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.move_settings import ClusterSplit, SplitBy
-from planner.vmware.split_migration import hosts_no_longer_kept
+from planner.vmware.split_hardware import hosts_no_longer_kept, keeps_equipment
 from planner.web.http import PageRequest
 from planner.web.move.overview import overview_of, page_context
 from planner.web.plan_access import open_plan, plan_page, recoverable_form_page
@@ -117,11 +117,17 @@ def create(request: PageRequest, code: UUID) -> HttpResponse:
 
 
 def _report_kept_hosts(request: PageRequest, clusters: list[Plan], whole: Plan) -> None:
-    if any(map(kept_hosts, clusters)):
+    if all(map(keeps_equipment, clusters)):
         messages.info(
             request,
-            "Each plan that keeps hosts as nodes has a suggested design with new storage and "
-            "switches. Check it in the wizard, and mark what the client already owns.",
+            "The clusters share the client's equipment, and any free space on the array was "
+            "divided by their data. Enter the real names, addresses and ports in each plan.",
+        )
+    elif keeps_equipment(whole):
+        messages.warning(
+            request,
+            "The client's array or switches could not be copied to every cluster. Mark what the "
+            "client owns on the Storage and Networking steps of each plan.",
         )
     if names := hosts_no_longer_kept(clusters, whole):
         messages.warning(

@@ -18,7 +18,7 @@ from planner.services.moves import change_settings, stored_move
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.vmware.existing_vms import CountRules
-from tests.support.kept_hosts import three_esxi_hosts
+from tests.support.kept_hosts import three_esxi_hosts, with_ordered_memory
 from tests.support.vm_imports import add_export
 
 pytestmark = pytest.mark.django_db
@@ -89,7 +89,8 @@ def test_plan_created_for_each_cluster_gets_only_that_clusters_imported_vms_and_
 
 @pytest.mark.parametrize("shares_host", [False, True])
 def test_split_keeps_hosts_as_nodes_or_says_why_not(sign_in, team, alice, shares_host):
-    whole = three_esxi_hosts(cards=["Slot 1: 2 x 10", "Slot 2: 2 x 10"])
+    whole = three_esxi_hosts(cards=["Slot 1: 2 x 10", "Slot 2: 2 x 10"], switch_speed=10)
+    whole = with_ordered_memory(whole, 128)
     places = [("A", "ESX1"), ("A", "ESX2"), ("B", "ESX3"), ("C", "ESX3" if shares_host else "ESX4")]
     vms = tuple(
         replace(a_vm(number, f"app{number}", cluster), host=host)
@@ -102,11 +103,16 @@ def test_split_keeps_hosts_as_nodes_or_says_why_not(sign_in, team, alice, shares
 
     first, second, third = map(snapshot, PlanRow.objects.exclude(pk=row.pk).order_by("pk"))
     assert [host.name for host, _ in kept_hosts(first)] == ["ESX1", "ESX2"]
-    assert [(node.owned, node.memory_gib) for node in first.nodes] == [(True, 384)] * 2
+    assert [(node.owned_memory_gib, node.memory_gib) for node in first.nodes] == [(384, 512)] * 2
     assert {nic.speed_gbps for node in first.nodes for nic in existing_server(node).nics} == {10}
     assert change_plan(first).keeps_hosts
     assert first.node_by_name.keys().isdisjoint(second.node_by_name)
     (host,) = existing_hosts(second)
     assert (host.memory_gib, host.becomes_node is None) == (384, shares_host)
     assert ("was cleared for ESX3" in page.text) == shares_host
-    assert not third.nodes
+    (array,) = whole.storage.arrays
+    shares = [cluster.storage.arrays[0] for cluster in (first, second, third)]
+    assert {(share.owned, share.usable_gib) for share in shares} == {(True, array.usable_gib)}
+    assert sum(share.free_gib for share in shares) == pytest.approx(array.free_gib, abs=3)
+    assert {(switch.owned, switch.port_speed_gbps) for switch in third.switches} == {(True, 10)}
+    assert not any(node.owned for node in third.nodes)
