@@ -5,9 +5,11 @@ from dataclasses import replace
 
 from clusterwright import quick_start
 from planner.change_plan import ProjectDates, change_plan
+from planner.change_plan.editing import with_full_validation
 from planner.change_plan.new_cluster.wave_editing import with_earliest_date, with_vms_moved
 from planner.core.paths import with_value
 from planner.schema import Application, VmSource
+from planner.vm_moves.appliances import with_retired
 from tests.change_plan.kept_hosts.site_facts import VCENTER
 from tests.change_plan.migrations import with_window, with_work
 from tests.support.clusters import seeded
@@ -45,7 +47,8 @@ def random_site(seed):
         answers["owned"] = "storage"
         answers["array_free"] = random.choice((None, "2 TB", "8 TB", "20 TB"))
     plan = _with_vms(random, quick_start(answers), vms)
-    return _with_edited_waves(random, _with_choices(random, plan, is_vmware))
+    plan = _as_new_or_older(random, _with_choices(random, plan, is_vmware))
+    return _with_edited_waves(random, plan)
 
 
 def _draw_hosts(random, memory, kept_count, is_vmware):
@@ -65,7 +68,7 @@ def _draw_hosts(random, memory, kept_count, is_vmware):
 
 def _draw_vms(random, memory, is_vmware):
     """Return the name, memory and host of VMs that fit where they run today."""
-    names = ["DC1", "DC2"][: random.randint(0, 2)]
+    names = ["DC1", "DC2"][: random.choice((0, 1, 2, 2))]
     if is_vmware and random.random() < 0.6:
         names.append(VCENTER)
     if random.random() < 0.3:
@@ -115,6 +118,16 @@ def _with_choices(random, plan, is_vmware):
     )
     plan = replace(plan, migration=choices)
     return with_window(plan, random.choice((4, 8))) if random.random() < 0.5 else plan
+
+
+def _as_new_or_older(random, plan):
+    """An older plan has no even waves, runs the full validation and lists vCenter as a VM."""
+    if random.random() < 0.2:
+        return with_work(plan, even_waves=None, edits=())
+    assert plan.work.even_waves
+    if random.random() < 0.3:
+        plan = replace(plan, work=with_full_validation(plan.work, is_selected=True))
+    return with_retired(plan, [VCENTER]) if random.random() < 0.8 else plan
 
 
 def _with_edited_waves(random, plan):

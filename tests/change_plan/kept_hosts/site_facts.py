@@ -21,9 +21,14 @@ class Site:
             host.name: host.becomes_node for host in self.hosts.values() if host.becomes_node
         }
         self.vms = {}
-        for vm in plan.vms:
-            numbered = [f"{vm.name}-{number + 1}" for number in range(vm.count)]
-            self.vms |= dict.fromkeys(numbered if vm.count > 1 else [vm.name], vm)
+        for vm in (*plan.vms, *plan.migration.retired_vms):
+            numbered = [f"{vm.name}-{number + 1}" for number in range(vm.count or 1)]
+            self.vms |= dict.fromkeys(numbered if len(numbered) > 1 else [vm.name], vm)
+        self.controllers = {
+            name
+            for name, vm in self.vms.items()
+            if vm in plan.vms and "domain_controller" in vm.roles
+        }
         self.has_luns = plan.storage.type != "smb"
 
     def hardware(self, name):

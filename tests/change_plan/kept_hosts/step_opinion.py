@@ -68,7 +68,7 @@ class Walk:
         safeguards = ["approve-erasure"]
         if not self.site.is_vmware:
             safeguards.append("confirm-empty")
-            if any(vm.virtual_tpm for vm in self.site.vms.values()):
+            if any(vm.virtual_tpm for vm in self.site.plan.vms):
                 safeguards.append("save-host-certificates")
         for action in safeguards:
             if not self._is_done(action, host):

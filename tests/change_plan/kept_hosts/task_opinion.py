@@ -73,6 +73,7 @@ def task_objections(site, change):
             yield "places", f"{later.key} starts before {earlier.key} ends"
     yield from check_space(site, change)
     yield from check_services(site, history)
+    yield from check_domain(site, history)
     yield from check_rollback(site, change, history)
 
 
@@ -175,7 +176,6 @@ def _check_live_migration(site, task, source, target):
 
 
 def check_services(site, history):
-    controllers = {name for name, vm in site.vms.items() if "domain_controller" in vm.roles}
     has_other_controller = site.plan.directory.domain_controllers_outside_cluster
     compatible, copies_end_on = set(), []
     for task, before, _ in history:
@@ -184,7 +184,7 @@ def check_services(site, history):
             compatible.update(task.stopped_vms)
             continue
         yield from _check_processors(site, task, before, compatible)
-        stops_domain = not has_other_controller and controllers <= set(task.stopped_vms)
+        stops_domain = not has_other_controller and site.controllers <= set(task.stopped_vms)
         # The full validation is only offered, with the condition that a controller runs elsewhere.
         if stops_domain and not (task.kind == "full_validation" and task.domain_outage):
             yield "services", f"{task.key} stops every domain controller"
@@ -205,6 +205,35 @@ def _check_processors(site, task, before, compatible):
         is_at_risk = vm in before.waiting and vm not in (*compatible, *task.stopped_vms)
         if is_at_risk and site.generation(target) < site.generation(before.waiting[vm]):
             yield "live moves", f"{task.key} moves {vm} to older processors while it runs"
+
+
+def tasks_with_domain_on_one_node(site, history):
+    """Yield the tasks during which VMs on the hosts depend on the only node for their domain."""
+    if site.plan.directory.domain_controllers_outside_cluster or len(site.controllers) < 2:
+        return
+    for task, before, after in history:
+        if len(before.nodes) == 1 and after.waiting and site.controllers <= after.migrated:
+            yield task
+
+
+def check_domain(site, history):
+    """One domain controller stays with the VMs on the hosts until a second node has joined."""
+    for task in tasks_with_domain_on_one_node(site, history):
+        if task.kind in ("move_vms", "add_node") and "domain and DNS" not in task.risk:
+            yield "domain risk", f"{task.key} does not say that the domain depends on one node"
+        # Waves that somebody chose, or that an earlier version planned, stay as they are.
+        work = site.plan.work
+        is_suggested = work.even_waves and not (work.waves or work.order)
+        if is_suggested and _controller_could_stay(site, history):
+            yield "domain", f"{task.key} has every domain controller on the only node"
+
+
+def _controller_could_stay(site, history):
+    """Return whether other VMs stay until the second node joins, and leave room for one more."""
+    joined = next(after for _, _, after in history if len(after.nodes) > 1)
+    return bool(joined.waiting) and any(
+        site.surely_holds(joined.hosts, {*joined.waiting, name}) for name in site.controllers
+    )
 
 
 def check_rollback(site, change, history):
