@@ -60,6 +60,8 @@ def reason_to_wait(later: Work, earlier: Work) -> str:
         return "Failover is tested as soon as a node has joined."
     if isinstance(later, EnableCompatibility) and isinstance(earlier, MoveVms):
         return "These VMs can get the setting only once they run on the cluster."
+    if isinstance(later, EnableCompatibility) and earlier.kind == "add_node":
+        return "A VM keeps the processor features of the nodes that existed when it started."
     if earlier.kind == "empty_host":
         return "The build erases that host, so its VMs must leave first."
     return _reason_by_kind(later, earlier)

@@ -4,7 +4,8 @@ from collections.abc import Sequence
 
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.differences import Difference
-from planner.change_plan.kept_hosts.work import EnableCompatibility
+from planner.change_plan.kept_hosts.work import EnableCompatibility, FailoverTests
+from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.old_hosts import (
     enables_compatibility,
@@ -45,6 +46,17 @@ def restarts(
     if processor_cause(origins, (node.processor for node in plan.nodes)):
         return on_hosts, _on_cluster(plan, newer)
     return None, _on_cluster(plan, tuple(live))
+
+
+def vms_kept_running(change: ChangePlan, join: Task) -> set[str]:
+    """Return the cluster's VMs that are not restarted between a host's join and its tests."""
+    vms = set(join.sides.cluster.vms if join.sides else ())
+    for task in change.tasks[join.number :]:
+        if isinstance(task.work, FailoverTests):
+            break
+        if isinstance(task.work, EnableCompatibility):
+            vms -= set(task.work.vms)
+    return vms
 
 
 def _on_cluster(plan: Plan, vms: tuple[str, ...]) -> EnableCompatibility:

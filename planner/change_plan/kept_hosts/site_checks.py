@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from planner.analysis.capacity.array_space import array_spaces
 from planner.analysis.unnamed_vms import describe_vms
+from planner.change_plan.kept_hosts.compatibility import vms_kept_running
 from planner.change_plan.kept_hosts.immovable_vms import MAX_NAMES, immovable_vms
 from planner.change_plan.kept_hosts.storage_obstacles import needed_space_gib
 from planner.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
@@ -120,7 +121,7 @@ def _about_late_processors(plan: Plan, change: ChangePlan) -> Iterator[Confirmat
         return
     names = []
     for task in change.tasks:
-        if isinstance(task.work, ReuseHost) and task.sides and task.sides.cluster.vms:
+        if isinstance(task.work, ReuseHost) and vms_kept_running(change, task):
             models = {node.processor.model for node in task.work.cluster_before.nodes}
             if task.work.node.processor.model not in models:
                 names.append(task.work.node.name)

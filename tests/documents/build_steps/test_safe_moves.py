@@ -67,13 +67,11 @@ def test_older_guest_that_the_nodes_would_refuse_still_gets_the_mode_first():
 
 
 @pytest.mark.parametrize(("version", "days"), [("2019", 8), ("2022", 0)])
-def test_typed_vms_get_the_dynamic_mode_before_the_join_without_losing_their_rollback(
-    version, days
-):
+def test_typed_vms_restart_once_between_the_join_and_its_tests(version, days):
     plan = one_kept_host(hosts=[HOST | {"windows_server": version}])
     change = dated_tasks(plan, MARCH)
     wave = change.waves[-1]
-    restart, join = change.tasks[wave.number : wave.number + 2]
+    join, restart, tests = change.tasks[wave.number :]
     commands = step_of(plan, "enable-compatibility").commands
 
     assert (restart.key, join.kind) == ("change_settings.compatibility", "add_node")
@@ -82,7 +80,9 @@ def test_typed_vms_get_the_dynamic_mode_before_the_join_without_losing_their_rol
     assert DYNAMIC_MODE in "".join(commands)
     assert ("Update-VMVersion" in "".join(commands)) == bool(days)
     assert (restart.starts_on - wave.starts_on).days >= days
-    assert change.rollback_end(wave) is (restart if days else join)
+    assert change.rollback_end(wave) is join
+    assert restart.starts_on == tests.starts_on
+    assert "late-processors" not in [check.key for check in change.confirmations]
 
 
 @pytest.mark.parametrize("version", ["2022", "2025"])

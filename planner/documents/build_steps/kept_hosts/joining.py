@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.change_plan import ChangePlan, Task
+from planner.change_plan.kept_hosts.compatibility import vms_kept_running
 from planner.change_plan.kept_hosts.work import ReuseHost
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps import tpm_certificates as tpm
@@ -117,19 +118,23 @@ def _join(plan: Plan, change: Transition, task: Task, work: ReuseHost) -> Iterat
     if is_delegated(change.overview, task) and not work.is_last_host:
         yield from access.extend_migration(with_hosts(plan, alone, remaining_hosts(task)))
     if len({node.processor.model for node in after.nodes}) > 1:
-        yield _restart_test_vm(change)
+        yield _restart_test_vm(change, checks_vms=bool(vms_kept_running(change.overview, task)))
     yield put_into_service
 
 
-def _restart_test_vm(change: Transition) -> Step:
+def _restart_test_vm(change: Transition, *, checks_vms: bool) -> Step:
+    check_vms = (
+        f"Check any running production VMs with Compare-VM -DestinationHost {change.subject}, on "
+        "the node that runs them. If a VM's processor features are refused, agree on a shutdown "
+        f"before its node is drained or tested. {advice_for_refused_vm(change.after)}"
+    )
+    agreement = ", and every refused VM has an agreed shutdown" if checks_vms else ""
     return on(
         change.peer,
         "Check the VMs' processor compatibility",
         "Shut down the test VM, check that compatibility is on, and start it. In dynamic "
         "compatibility mode, a VM keeps the features of the nodes that existed when it started.",
-        f"Check any running production VMs with Compare-VM -DestinationHost {change.subject}, on "
-        "the node that runs them. If a VM's processor features are refused, agree on a shutdown "
-        f"before its node is drained or tested. {advice_for_refused_vm(change.after)}",
+        check_vms if checks_vms else "",
         key="restart-test-vm",
-        expected="The test VM responds to pings, and every refused VM has an agreed shutdown.",
+        expected=f"The test VM responds to pings{agreement}.",
     )

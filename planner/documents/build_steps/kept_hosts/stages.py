@@ -64,7 +64,7 @@ def _turns(plan: Plan, change: ChangePlan, tasks: Sequence[Task]) -> Iterator[Bu
             cluster = replace(task.work.cluster_after, nodes=(*cluster.nodes, task.work.node))
             yield _host_stage(cluster, task.work, steps)
         elif isinstance(task.work, FailoverTests):
-            yield _migration_stage(cluster, pending, has_waves=bool(waves))
+            steps = (*pending, *steps)
             pending = []
             yield BuildStage("Failover", "failover has been tested", steps, cluster=cluster)
         else:
