@@ -64,8 +64,9 @@ def _confirm_empty(old: Plan, new: Plan, *, has_originals: bool) -> Step:
         "Confirm that the old cluster is no longer needed",
         "Get the client's written acceptance, and restore a VM from the new cluster's backup.",
         run(listing, "Get-ClusterGroup | Format-Table", lead="List what remains."),
-        "Move any VM or role that was missed, and any templates and ISO files. Look for guests and "
-        "backup servers that connect to the old storage themselves.",
+        "Move any VM or role that was missed. Have the client move or give up all other files on "
+        "the old volumes, such as templates and ISO files. Look for guests and backup servers that "
+        "connect to the old storage themselves.",
         OUTSIDE_CONTROLLER if keeps_controller_outside(new) else "",
         key="confirm-empty",
         expected="Nothing runs there. Any VM that is still listed has its successor on the new "

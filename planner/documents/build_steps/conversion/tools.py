@@ -125,7 +125,7 @@ def _actions(plan: Plan, method: Method) -> Iterator[Instruction]:
                 yield (
                     "With Veeam, use Instant Recovery to Hyper-V, and leave the VM off. Then "
                     "select Migrate to production, and wait for it to finish. Do not select Stop "
-                    "publishing, which deletes the VM. Disks become dynamically expanding."
+                    "publishing, which deletes the VM."
                 )
         case "instant_recovery":
             yield "Run a Quick Backup of each powered-off VM."
@@ -137,7 +137,7 @@ def _actions(plan: Plan, method: Method) -> Iterator[Instruction]:
             )
             yield (
                 "Check the options for the BIOS UUID, on which licenses can depend, and for "
-                "preallocated space. Disks become dynamically expanding."
+                "preallocated space."
             )
         case "scvmm":
             yield (

@@ -31,7 +31,7 @@ def detach(route: Route) -> Step:
     )
     return route.on_old(
         "Detach any shared disks, LUNs and devices",
-        Caution("These VMs must be off, and all VMs that share a disk must move in this wave."),
+        Caution("Shut down any VM that has one. All VMs that share a disk must move in this wave."),
         "Note each pass-through disk, virtual HBA (with its addresses) and host "
         "device, and remove it from its VM. Remove pass-through disks from any cluster too.",
         as_unit(
