@@ -6,6 +6,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import resolve, reverse
 
+from planner.change_plan import change_plan
 from planner.core.assumptions import assumed_places, confirm, is_assumed
 from planner.core.baseline import start_change
 from planner.core.guessed_hardware import guessed_volumes
@@ -13,6 +14,7 @@ from planner.core.paths import with_value
 from planner.core.rooms import has_like_rooms, mirror_array, room_routes, rooms_of
 from planner.designer.answering import with_design
 from planner.designer.planned_changes import replace_servers
+from planner.documents.proposal.english.measures import describe_scope
 from planner.models import Guest, Plan as PlanRow
 from planner.offers.purchases import purchases
 from planner.recommendation import recommend, result as recommendation_result
@@ -20,6 +22,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
 from planner.web.wizard import tasks
 from tests.support.cluster_reports import report_bytes
+from tests.support.faults import WITNESS, cluster_with
 from tests.support.running import running_cluster
 from tests.web.wizard.pages import STEPS, Page, a_file, browser_of, open_step
 
@@ -217,6 +220,16 @@ def test_guest_sees_the_assessment_but_cannot_plan_a_change(today, mallory):
 
     assert (refused.status_code, PlanRow.objects.count()) == (404, 1)
     assert "Plan these changes" not in last_step(guest, today).text
+
+
+def test_repair_alone_becomes_an_option_with_tasks(web, store):
+    row = store(cluster_with(WITNESS))
+
+    post_changes(web, row)
+
+    option = PlanRow.objects.exclude(pk=row.pk).get().document
+    assert [task.kind for task in change_plan(option).tasks] == ["repair", "prepare", "validate"]
+    assert describe_scope(option) == "repairs"
 
 
 def test_unchanged_option_has_no_tasks_and_offers_the_recommendations(web, today):

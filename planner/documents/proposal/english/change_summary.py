@@ -17,7 +17,7 @@ from planner.documents.proposal.english.change_effects import (
     EVENTS,
     names_full_volume,
 )
-from planner.documents.proposal.english.measures import describe_scope
+from planner.documents.proposal.english.measures import describe_scope, only_repairs
 from planner.documents.proposal.english.offered_work import may_stop_vms
 from planner.documents.proposal.english.summary import (
     all_systems,
@@ -73,7 +73,8 @@ def lead(proposal: Proposal) -> tuple[str, ...]:
     work = change_plan(plan)
     if not (work.tasks or work.is_blocked):
         return (f"{situation} No changes to it have been planned yet.",)
-    condition = " once the cluster is repaired" if work.preparation.repairs else ""
+    follows_repairs = work.preparation.repairs and not only_repairs(plan)
+    condition = " once the cluster is repaired" if follows_repairs else ""
     ending = "." if may_stop_vms(work) else f", with no planned downtime{condition}."
     if work.new_cluster:
         ending += f" We build a new cluster beside the current one, and {_way_across(work)}."

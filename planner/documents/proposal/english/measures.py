@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 
+from planner.change_plan import change_plan
 from planner.core.baseline import retired_devices
 from planner.core.formatting import and_list
 from planner.core.labels import version_name
@@ -66,7 +67,16 @@ def describe_scope(plan: Plan) -> str:
         phrases.append(phrase)
     if len(phrases) > MAX_NAMED:
         phrases[MAX_NAMED - 1 :] = ["further changes"]
-    return and_list(phrases) or CONFIGURATION
+    return and_list(phrases) or _minor_work(plan)
+
+
+def only_repairs(plan: Plan) -> bool:
+    kinds = {task.kind for task in change_plan(plan).calculated_tasks}
+    return kinds == {"repair", "prepare", "validate"}
+
+
+def _minor_work(plan: Plan) -> str:
+    return "repairs" if only_repairs(plan) else CONFIGURATION
 
 
 def describe_measures(plan: Plan, selection: Collection[Measure]) -> str:
@@ -98,7 +108,7 @@ def change_name(plan: Plan, others: Collection[Plan]) -> str:
             phrases.append(version_name(versions_after(plan)[0]))
         else:
             phrases.append(describe_measures(plan, [measure]))
-    return sentence(and_list(phrases) or CONFIGURATION)
+    return sentence(and_list(phrases) or _minor_work(plan))
 
 
 def _main_measures(plan: Plan) -> list[Measure]:
