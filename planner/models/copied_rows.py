@@ -23,8 +23,8 @@ def warn_of_unchanged_plan(operation: str) -> None:
             break
         level += 1
     warnings.warn(
-        f"{operation} changes only a copy in the database, and not the plan. Call save() on an "
-        "existing node, NIC, HBA or storage row, or use the REST API.",
+        f"{operation} changes only a copy in the database, and not the plan. Use save() to edit "
+        "an existing node, NIC, HBA or storage row, and the REST API for anything else.",
         RuntimeWarning,
         stacklevel=level,
     )

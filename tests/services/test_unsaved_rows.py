@@ -26,6 +26,7 @@ OPERATIONS = {
     "delete": lambda node: node.delete(),
     "delete several": lambda node: node.nics.all().delete(),
     "save the title": lambda node: rename(node.plan),
+    "update the version": lambda _: PlanRow.objects.update(windows_server="2022"),
     "update the client": lambda _: PlanRow.objects.update(client_name="Other"),
 }
 
