@@ -38,6 +38,9 @@ CONNECTION_FIELDS = (
     "hbas", "interfaces", "iscsi_initiator", "management_switch", "management_switch_port", "nics",
 )  # fmt: skip
 
+# These follow from other values, and are no reason for a visit by themselves.
+DERIVED_FIELDS = ("iscsi_initiator", "numa_nodes")
+
 
 def upgrade_path(start: Plan, target: Plan) -> tuple[Version, ...]:
     """Return the versions that the cluster passes through, starting with today's."""
@@ -80,10 +83,7 @@ def visit_nodes(backlog: Backlog) -> None:
 
 def _visit(backlog: Backlog, old: Node, new: Node, *, ends_old_setup: bool) -> None:
     settings = _setup_changes(backlog, old, new) if ends_old_setup else ()
-    # These two follow from other values, and are no reason for a visit by themselves.
-    if not settings and all(
-        change.is_in("iscsi_initiator", "numa_nodes") for change in differences(old, new)
-    ):
+    if not settings and all(change.is_in(*DERIVED_FIELDS) for change in differences(old, new)):
         return
     had_new_setup = old.name in backlog.nodes_with_new_setup
     old_setup = _setup(backlog, old, is_new=had_new_setup)

@@ -31,14 +31,14 @@ class TaskOutline(NamedTuple):
 
     ``scope`` names what it changes, which tells it from other tasks of its kind on its device.
     ``new_nodes`` are the names of the new servers that have joined the cluster by its end.
-    ``amount`` grows with the work within that scope, such as the memory that a node ends up with.
+    ``amounts`` grow with the work within that scope, such as the memory that a node ends up with.
     """
 
     key: str
     recorded_name: str
     scope: frozenset[str]
     new_nodes: frozenset[str]
-    amount: float = 0
+    amounts: tuple[float, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -110,22 +110,23 @@ def _tasks(plan: Plan) -> Iterator[TaskOutline]:
         if task.kind != "move_vms" and whole_task_key(task) == task.key:
             scope = frozenset(_scope(task.work))
             name = recorded_names(plan)[task.key]
-            yield TaskOutline(task.key, name, scope, new_nodes, _amount(task.work))
+            yield TaskOutline(task.key, name, scope, new_nodes, _amounts(task.work))
 
 
-def _amount(work: kinds.Work) -> float:
+def _amounts(work: kinds.Work) -> tuple[float, ...]:
     match work:
-        case kinds.VisitNode(changes_memory=True):
-            return work.new.memory_gib or 0
+        case kinds.VisitNode():
+            memory_gib = work.new.memory_gib if work.changes_memory else None
+            return memory_gib or 0, work.added_gpus, len(work.installed_ports)
         case kinds.ExtendVolumes():
-            return sum(change.new.size_gib or 0 for change in work.volumes)
+            return (sum(change.new.size_gib or 0 for change in work.volumes),)
         case kinds.AddDrives():
-            return sum(drives.quantity for drives in work.drives)
+            return (sum(drives.quantity for drives in work.drives),)
         case kinds.Repair():
-            return len(work.faults)
+            return (len(work.faults),)
         case ExpandArray():
-            return float(work.differences[0].new)
-    return 0
+            return (float(work.differences[0].new),)
+    return ()
 
 
 def _scope(work: kinds.Work) -> list[str]:

@@ -10,7 +10,9 @@ from itertools import product
 
 from planner.change_plan import work as kinds
 from planner.change_plan.keys import is_repair_key
+from planner.change_plan.node_operations import DERIVED_FIELDS
 from planner.change_plan.outline import Outline, TaskOutline
+from planner.change_plan.work import CableArray
 from planner.core.device_ids import DevicePath, with_ids
 from planner.core.grouping import by_key
 
@@ -113,8 +115,12 @@ class WorkMap:
                 yield old.key, new
 
     def _has_more_work(self, old: TaskOutline, new: TaskOutline) -> bool:
-        renamed_volumes = old.scope & (self._old.volumes - self._new.volumes)
-        return new.amount > old.amount or len(new.scope - old.scope) > len(renamed_volumes)
+        if any(after > before for before, after in zip(old.amounts, new.amounts, strict=False)):
+            return True
+        renamed = old.scope - new.scope
+        if not old.key.startswith(CableArray.kind):
+            renamed &= self._old.volumes - self._new.volumes
+        return len(new.scope.difference(old.scope, DERIVED_FIELDS)) > len(renamed)
 
     def _is_same_work(self, old: TaskOutline, new: TaskOutline) -> bool:
         former_volumes = self._old.volumes - self._new.volumes

@@ -13,7 +13,12 @@ from tests.change_plan.test_urgent_work import VOLUME, extension
 EDITS = {
     "more memory": (lambda plan: with_value(plan, "nodes/*/memory_gib", 1536), {"visit_node"}),
     "less memory": (lambda plan: with_value(plan, "nodes/*/memory_gib", 768), set()),
-    "other parts": (lambda plan: with_value(plan, "nodes/*/gpu_count", 1), {"visit_node"}),
+    "more GPUs": (lambda plan: with_value(plan, "nodes/*/gpu_count", 2), {"visit_node"}),
+    "other parts": (
+        lambda plan: with_value(plan, "nodes/*/processor/cores_per_socket", 48),
+        {"visit_node"},
+    ),
+    "a correction": (lambda plan: with_value(plan, "nodes/*/numa_nodes", 4), set()),
     "larger volume": (lambda plan: change_part(plan, VOLUME, size_gib=7000), {"extend_volumes"}),
 }
 
@@ -27,7 +32,7 @@ def open_kinds(row):
 @pytest.mark.parametrize("name", EDITS)
 def test_only_the_tasks_with_more_work_are_open_until_the_edit_is_taken_back(team, alice, name):
     edit, reopened = EDITS[name]
-    row = create_plan(team=team, plan=extension(), by=alice)
+    row = create_plan(team=team, plan=with_value(extension(), "nodes/*/gpu_count", 1), by=alice)
     plan = row.document
     steps = [(step, place) for step in all_tasks(plan) for place in step.places]
     mark_tasks_complete(row=row, done=steps, by=alice)
