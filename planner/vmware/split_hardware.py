@@ -64,18 +64,20 @@ def hosts_no_longer_kept(clusters: Sequence[Plan], whole: Plan) -> list[str]:
     return [host.name for host, _ in kept_hosts(whole) if host.name not in still_kept]
 
 
-def keeps_equipment(plan: Plan) -> bool:
-    has_array = any(array.owned for array in plan.storage.arrays)
-    return not plan.is_existing and (has_array or any(switch.owned for switch in plan.switches))
+def kept_equipment(plan: Plan) -> set[type]:
+    """Return which kinds of equipment, out of arrays and switches, the client provides."""
+    devices = () if plan.is_existing else (*plan.storage.arrays, *plan.switches)
+    return {type(device) for device in devices if device.owned}
 
 
 def _equipment_answers(whole: Plan, share: float) -> dict[str, Any]:
     """Describe the client's array and switches, with a ``share`` of the array's free space."""
-    if not keeps_equipment(whole):
+    if not kept_equipment(whole):
         return {}
     answers = answers_of(whole)
     names = [*ARRAY_ANSWERS] if answers.owns_storage else []
-    if answers.owns_switches:
+    # The answers would also mark a switch that is still to be ordered as the client's.
+    if answers.owns_switches and all(switch.owned for switch in whole.switches):
         names += SWITCH_ANSWERS
     values = {name: getattr(answers, name) for name in names if answers.is_entered(name)}
     if "usable_gib" in values:  # without any expansion that is still to be ordered

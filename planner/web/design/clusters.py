@@ -17,7 +17,7 @@ from planner.services.moves import change_settings
 from planner.vmware.clusters import DATABASES
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.move_settings import ClusterSplit, SplitBy
-from planner.vmware.split_hardware import hosts_no_longer_kept, keeps_equipment
+from planner.vmware.split_hardware import hosts_no_longer_kept, kept_equipment
 from planner.web.http import PageRequest
 from planner.web.move.overview import overview_of, page_context
 from planner.web.plan_access import open_plan, plan_page, recoverable_form_page
@@ -112,18 +112,19 @@ def create(request: PageRequest, code: UUID) -> HttpResponse:
         request, f"{message} The original plan still contains all VMs and is unchanged."
     )
     if kept_hosts(opened.plan):
-        _report_kept_hosts(request, [row.document for row in rows], opened.plan)
+        _report_kept_hardware(request, [row.document for row in rows], opened.plan)
     return redirect(rows[0])
 
 
-def _report_kept_hosts(request: PageRequest, clusters: list[Plan], whole: Plan) -> None:
-    if all(map(keeps_equipment, clusters)):
+def _report_kept_hardware(request: PageRequest, clusters: list[Plan], whole: Plan) -> None:
+    equipment = kept_equipment(whole)
+    if equipment and all(kept_equipment(cluster) == equipment for cluster in clusters):
         messages.info(
             request,
             "The clusters share the client's equipment, and any free space on the array was "
             "divided by their data. Enter the real names, addresses and ports in each plan.",
         )
-    elif keeps_equipment(whole):
+    elif equipment:
         messages.warning(
             request,
             "The client's array or switches could not be copied to every cluster. Mark what the "
