@@ -68,6 +68,8 @@ def test_selected_validation_is_agreed_first_has_a_controller_and_precedes_the_h
     steps = {step.key: step for step in listed(plan)}
 
     assert steps["schedule-full-validation"].task_key == "prepare"
+    older_steps = {step.key: step for step in listed(as_stored(plan))}
+    assert older_steps["schedule-full-validation"].task_key == "full_validation"
     assert list(steps)[-1] == "hand-over"
     for site, is_needed in ((plan, True), (omitting, False)):
         assert ("domain controller" in " ".join(work_of(site).client_duties)) == is_needed
