@@ -14,7 +14,7 @@ from planner.importers.vms.old_hosts import without_vacated_hosts
 from planner.importers.vms.selection import RUNNING, ImportChoices, exclusion_check
 from planner.schema import Vm
 from planner.sizing.vms import POWERED_OFF
-from planner.vm_moves.appliances import retired_appliances
+from planner.vm_moves.appliances import retired_appliances, with_retired
 from planner.vm_moves.choices import choices_of
 from planner.vm_moves.rows import entered_row, implied_rules, is_vmware_own
 
@@ -97,6 +97,8 @@ def with_counted_vms(
         vm = vm_by_name.get(plan_name_by_key.get(key, row.name.casefold()))
         if vm and exclusion_reason(row) in BY_SWITCH and _size(vm) == _size(row):
             removed_names[key] = vm.name
+    if appliances := set(removed_names.values()) & set(choices_of(plan).migrated_appliances):
+        plan = with_retired(plan, appliances)
     plan = _without_vms(plan, set(removed_names.values()))
     remaining_imports = [
         imported_vm for imported_vm in import_history if imported_vm.key not in removed_names

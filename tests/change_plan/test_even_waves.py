@@ -6,9 +6,13 @@ from functools import cache
 import pytest
 
 import clusterwright
+from planner.analysis.spare_lun import unused_lun
 from planner.change_plan import change_plan
 from planner.change_plan.new_cluster.copying import FAST_GB_PER_HOUR, SLOW_GB_PER_HOUR
+from planner.core.paths import with_value
 from planner.designer.answering import answers_of, change_answers
+from planner.designer.move_defaults import with_usual_validation
+from planner.designer.shared_workload import follow_workload
 from planner.schema import FixedWave, MaintenanceWindow, MigrationChoices, OwnWork
 from tests.change_plan.migrations import wave_with, waves, with_work
 from tests.support.kept_hosts import ESXI_HOSTS, one_kept_host, three_esxi_hosts
@@ -56,6 +60,30 @@ def test_waves_are_balanced_without_another_window_unless_the_plan_is_older():
 
     assert sizes(as_stored(plan)) == [1, 11, 1]
     assert sizes(plan) == [1, 6, 6]
+
+
+def test_imported_row_with_a_quantity_is_balanced(tmp_path):
+    (tmp_path / "vms.csv").write_text("Name,Count,vCPUs,RAM GB,Disk GB\nweb,13,2,8,100")
+    answers = {"scenario": "vmware_migration", "vms": "file:vms.csv"}
+
+    assert sizes(clusterwright.quick_start(answers, folder=tmp_path)) == [1, 6, 6]
+
+
+def test_option_that_follows_into_a_migration_gets_the_same_waves():
+    plan = clusterwright.quick_start({"vms": "13 x 2/8/100"})
+    migration = change_answers(plan, answers_of(plan).given(scenario="vmware_migration"))
+
+    assert sizes(follow_workload(plan, plan, migration)) == sizes(migration) == [1, 6, 6]
+
+
+def test_validation_with_a_note_returns_when_the_spare_lun_is_removed():
+    plan = one_kept_host()
+    plan = with_work(plan, edits=(replace(plan.work.edits[0], note="Ask the client."),))
+    volumes = tuple(volume for volume in plan.storage.volumes if volume != unused_lun(plan))
+
+    edited = with_usual_validation(plan, with_value(plan, "storage/volumes", volumes))
+
+    assert change_plan(edited).full_validation.note == "Ask the client."
 
 
 def test_older_replacement_keeps_its_order_through_an_edit():

@@ -8,6 +8,7 @@ import clusterwright
 from planner.change_plan import change_plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.stages.vms import vm_row
+from planner.vm_moves.appliances import with_migrated
 from tests.change_plan.migrations import warnings, waves
 from tests.change_plan.test_even_waves import as_stored, kept, to_new_servers
 
@@ -45,6 +46,15 @@ def test_vcenter_in_a_plan_file_is_in_no_wave(route):
 
     assert "VCSA" not in moved(plan)
     assert retired(plan) == ["VCSA"]
+
+
+def test_vm_that_is_only_named_like_an_appliance_keeps_its_values_until_it_is_migrated():
+    plan = to_new_servers(f"{WORKLOAD}; SAP-SRM01: 1 x 4/16/200")
+
+    migrated = with_migrated(plan, "SAP-SRM01")
+
+    assert moved(migrated) - moved(plan) == {"SAP-SRM01"}
+    assert migrated.vms == plan.vms
 
 
 def test_retired_vcenter_still_needs_memory_on_the_kept_hosts():

@@ -14,7 +14,7 @@ from planner.offers.published import PublishedTexts
 from planner.offers.task_dates import published_task_dates
 from planner.schema import Observation, OwnWork
 from tests.change_plan.migrations import with_work
-from tests.change_plan.test_even_waves import SATURDAYS
+from tests.change_plan.test_even_waves import SATURDAYS, as_stored
 from tests.support.faults import cluster_with
 from tests.support.offers import offer_for
 from tests.support.running import running_cluster
@@ -114,6 +114,7 @@ def test_missing_witness_is_set_on_the_old_array_and_then_moves():
     assert final.work.retired_volume == first.work.new_volume
     assert recorded_names(plan)["set_witness"] == "set_witness HD-CLUSTER"
     assert final.key == "set_witness"
+    assert first.key not in [task.key for task in change_plan(as_stored(plan)).tasks]
 
 
 def test_urgent_tasks_have_no_date_until_a_proposal_gives_them_its_start():
