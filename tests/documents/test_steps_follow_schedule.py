@@ -21,7 +21,13 @@ from planner.documents.proposal.english.basis import questions
 from planner.rules import check
 from planner.vmware.task_calendar import task_calendar
 from tests.change_plan.migrations import migration, vm, with_work
-from tests.change_plan.test_even_waves import LARGE_FIRST, SATURDAYS, as_stored, replacement
+from tests.change_plan.test_even_waves import (
+    LARGE_FIRST,
+    SATURDAYS,
+    as_stored,
+    replacement,
+    with_backup_server,
+)
 from tests.documents.build_steps.plans import listed
 from tests.documents.build_steps.test_kept_hosts import text_of
 from tests.documents.proposal.test_kept_hosts import esxi, standalone, work_of
@@ -108,6 +114,14 @@ def test_only_the_schedule_says_when_the_backup_server_moves():
     check_hosts = next(step for step in listed(esxi()) if step.key == "check-esxi-hosts")
 
     assert "backup server" not in text_of(check_hosts)
+
+
+def test_wave_of_the_backup_server_makes_up_for_missed_backups():
+    plan = with_backup_server()
+
+    keys = [step.task_key for step in listed(plan) if "first backups" in text_of(step)]
+
+    assert keys == [change_plan(plan).waves[-1].key]
 
 
 def test_live_waves_of_a_replacement_share_one_procedure_and_its_rollback():

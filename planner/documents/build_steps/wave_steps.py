@@ -20,6 +20,7 @@ from planner.documents.build_steps.temporary_controller import keep_domain_contr
 from planner.documents.build_steps.waves import records
 from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.vm_moves.choices import choices_of
+from planner.vm_moves.groups import BACKUP
 from planner.vm_moves.methods import METHODS
 
 METHOD, DOWNTIME, ROLLBACK = "Method", "Downtime", "Rollback"
@@ -71,6 +72,12 @@ def _downtime(task: Task, wave: MoveVms) -> str:
 def _actions(change: ChangePlan, task: Task, wave: MoveVms) -> Iterator[Instruction]:
     plan = task.after
     yield from map(Caution, wave.remarks)
+    backup_servers = [name for name in wave.vms if BACKUP.search(name)]
+    if backup_servers and wave.needs_shutdown:
+        yield (
+            f"Stop {all_names(backup_servers)} only while no backup or restore runs. After the "
+            "move, check the repositories, and run any first backups that earlier waves still lack."
+        )
     for step in keep_domain_controller(task):
         yield Caution(step.how)
     if minutes := wave.advance_copy_minutes:
