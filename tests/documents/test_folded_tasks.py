@@ -16,6 +16,7 @@ from planner.designer.planned_changes import replace_array, replace_servers, upg
 from planner.documents.build_steps.model import once
 from planner.documents.change_chapters.folding.procedures import fold, fold_tasks
 from planner.documents.change_chapters.folding.turns import Turn
+from planner.documents.change_chapters.step_blocks import StepWriter
 from planner.documents.change_steps import task_steps
 from planner.documents.change_steps.blank_scopes import BlankScopes
 from planner.documents.content.blocks import Table
@@ -121,7 +122,8 @@ def test_folding_keeps_the_commands_of_any_change(seed):
 def assert_commands_are_kept(plan):
     folded = fold_tasks(plan)
     for procedure in folded.procedures:
-        numbers = [tuple(map(int, step.number.split("."))) for step in procedure.steps]
+        blocks = StepWriter({}).steps(procedure)
+        numbers = [tuple(map(int, block.number.split("."))) for block in blocks]
         assert numbers == sorted(set(numbers))
         for turn in procedure.turns:
             for undo, steps in ((False, turn.steps), (True, turn.undo_steps)):

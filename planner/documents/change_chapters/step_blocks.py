@@ -28,9 +28,10 @@ class StepWriter:
         self._first_numbers: dict[tuple[Instruction, ...], str] = {}
 
     def steps(self, procedure: Procedure) -> Iterator[StepBlock]:
-        for step in procedure.steps:
+        for step, references in _in_printed_order(procedure):
             block = self._block(step, procedure)
-            yield self._without_repetition(block)
+            shortened = self._without_repetition(block)
+            yield replace(shortened, body=(*references, *shortened.body))
             self._first_numbers.setdefault(block.body, block.number)
 
     def undo_steps(self, procedure: Procedure) -> Iterator[StepBlock]:
@@ -71,6 +72,26 @@ class StepWriter:
         warnings = (part for part in block.body if isinstance(part, Caution))
         reference = f"Follow the instructions of step {self._first_numbers[block.body]}."
         return replace(block, body=(*warnings, reference))
+
+
+def _in_printed_order(procedure: Procedure) -> Iterator[tuple[SharedStep, list[str]]]:
+    """Pair each step with references to the optional ones that later tasks do before it.
+
+    Those are printed after the first task's steps, so that the numbers stay in order.
+    """
+    first = procedure.turns[0]
+    remaining = list(procedure.steps)
+    postponed, references = [], []
+    while any(first in step.originals for step in remaining):
+        step = remaining.pop(0)
+        if first not in step.originals and all(own.optional for own in step.originals.values()):
+            postponed.append(step)
+            references.append(f"In {scope(step.originals)}, first do step {step.number} if needed.")
+        else:
+            yield step, references
+            references = []
+    for step in (*postponed, *remaining):
+        yield step, []
 
 
 def _tags(step: SharedStep, procedure: Procedure) -> Iterator[str]:
