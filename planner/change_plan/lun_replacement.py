@@ -5,7 +5,7 @@ from math import ceil
 
 from planner.analysis.capacity.array_space import unallocated_gib, volumes_by_array
 from planner.analysis.failures.volume_state import array_of_volume
-from planner.change_plan.validation import BLOCK_STORAGE
+from planner.analysis.quorum.witness_advice import BLOCK_STORAGE
 from planner.change_plan.vm_files import reformatted_volumes
 from planner.change_plan.work import MoveStorage, VolumeChange, Work
 from planner.core.formatting import gib

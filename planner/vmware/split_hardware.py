@@ -6,6 +6,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
+from planner.core.baseline import devices
 from planner.core.kept_hosts import existing_hosts, kept_hosts
 from planner.core.ownership import added_memory_gib, existing_array, existing_server
 from planner.core.paths import change_part, path
@@ -14,6 +15,7 @@ from planner.designer.answering import answers_of, change_answers, first_design
 from planner.designer.host_nodes import ANY_NODE
 from planner.designer.questions.cards import NodeCards, cards_of
 from planner.designer.questions.question import AnswersError
+from planner.schema import Node
 
 ARRAY_ANSWERS = (
     "owns_storage",
@@ -66,8 +68,9 @@ def hosts_no_longer_kept(clusters: Sequence[Plan], whole: Plan) -> list[str]:
 
 def kept_equipment(plan: Plan) -> set[type]:
     """Return which kinds of equipment, out of arrays and switches, the client provides."""
-    devices = () if plan.is_existing else (*plan.storage.arrays, *plan.switches)
-    return {type(device) for device in devices if device.owned}
+    if plan.is_existing:
+        return set()
+    return {type(device) for device in devices(plan) if device.owned} - {Node}
 
 
 def _equipment_answers(whole: Plan, share: float) -> dict[str, Any]:
