@@ -33,6 +33,11 @@ def offline_move(**answers):
     return with_window(plan, 4)
 
 
+def older_offline_move():
+    """Return that move as it was stored up to version 1.5.0."""
+    return with_value(offline_move(), "work/even_waves", None)
+
+
 @cache
 def handover(volume_count=2, **answers):
     volumes = {f"Data{number}": "4 TiB" for number in range(1, volume_count + 1)}

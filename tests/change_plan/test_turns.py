@@ -56,12 +56,7 @@ def test_single_host_joins_a_week_after_its_last_vm_has_left():
     (reuse,) = reuses(change)
     first_cluster = change.find("build_cluster").work.cluster
 
-    assert kinds_from_build(plan)[-4:] == [
-        "move_vms",
-        "add_node",
-        "validate",
-        "full_validation",
-    ]
+    assert kinds_from_build(plan)[-3:] == ["move_vms", "add_node", "validate"]
     assert (len(first_cluster.nodes), first_cluster.quorum.witness.type) == (1, "none")
     assert reuse.work.sets_witness
     assert 7 < (reuse.starts_on - change.waves[-1].starts_on).days <= 10
@@ -256,7 +251,7 @@ def test_each_node_that_joins_running_vms_is_tested_in_a_window():
     assert (early.key, early.needs_window) == ("validate", False)
     assert (late.key, late.needs_window) == ("validate.host-3", True)
     assert not any(reuse.needs_window for reuse in reuses(change))
-    assert (reuses(change)[-1].minutes, late.minutes) == (300, 120)
+    assert (reuses(change)[-1].minutes, late.minutes) == (300, 210)
 
 
 @pytest.mark.parametrize(("spare_gib", "is_refused"), [(3, True), (4, False)])

@@ -202,7 +202,9 @@ def test_handover_leaves_the_start_action_in_the_configuration_that_moves():
 
 
 def test_steps_of_the_waves_are_numbered_in_order():
-    numbers = [block.number for block in blocks_of(replacement("new_array"), StepBlock)]
+    """An optional step of a later wave is printed inside the shared procedure."""
+    blocks = blocks_of(replacement("new_array"), StepBlock)
+    numbers = [block.number for block in blocks if "optional" not in block.tags]
     in_tasks = [number for number in numbers if number[:1].isdigit()]
 
     assert in_tasks == natural_sorted(in_tasks)

@@ -3,6 +3,7 @@
 import json
 from dataclasses import replace
 
+from planner.change_plan.editing import with_full_validation
 from planner.designer.answering import derive
 from planner.designer.questions.answer_file import read_answers
 
@@ -57,6 +58,11 @@ def standalone_hosts(count, **answers):
     """Return a plan without a new server, in which hosts with 256 GiB keep their names."""
     hosts = [HOST | {"name": f"HV0{number + 1}"} for number in range(count)]
     return one_kept_host(hosts=hosts, nodes=count, server=None, **answers)
+
+
+def fully_validated(plan):
+    """Select the validation of the production disks, which stops all VMs."""
+    return replace(plan, work=with_full_validation(plan.work, is_selected=True))
 
 
 def with_ordered_memory(plan, memory_gib):

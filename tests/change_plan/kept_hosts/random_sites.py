@@ -5,7 +5,6 @@ from dataclasses import replace
 
 from clusterwright import quick_start
 from planner.change_plan import ProjectDates, change_plan
-from planner.change_plan.editing import with_full_validation
 from planner.change_plan.new_cluster.wave_editing import with_earliest_date, with_vms_moved
 from planner.core.paths import with_value
 from planner.schema import Application, VmSource
@@ -13,6 +12,7 @@ from planner.vm_moves.appliances import with_retired
 from tests.change_plan.kept_hosts.site_facts import VCENTER
 from tests.change_plan.migrations import with_window, with_work
 from tests.support.clusters import seeded
+from tests.support.kept_hosts import fully_validated
 
 DATES = ProjectDates(start=datetime.date(2030, 3, 4), delivery=datetime.date(2030, 3, 25))
 PROCESSORS = ("Xeon Silver 4214", "Xeon Silver 4310", "Xeon Silver 4510")  # oldest first
@@ -126,7 +126,7 @@ def _as_new_or_older(random, plan):
         return with_work(plan, even_waves=None, edits=())
     assert plan.work.even_waves
     if random.random() < 0.3:
-        plan = replace(plan, work=with_full_validation(plan.work, is_selected=True))
+        plan = fully_validated(plan)
     return with_retired(plan, [VCENTER]) if random.random() < 0.8 else plan
 
 

@@ -161,8 +161,8 @@ def test_later_hosts_refer_only_to_steps_with_the_same_commands():
     repeats = dict(repeated_steps(plan, all_steps))
 
     assert len(repeats) > 40
-    for number, sentence in repeats.items():
-        assert by_number[number].commands == by_number[sentence.split()[2]].commands
+    for number, earlier in repeats.items():
+        assert by_number[number].commands == by_number[earlier.number].commands
 
 
 @pytest.mark.parametrize(("number", "first"), [(1, 1), (15, 12), (30, 23)])

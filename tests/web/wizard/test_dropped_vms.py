@@ -10,7 +10,13 @@ from planner.change_plan.states import edited
 from planner.core.vms import total_load
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project
-from tests.change_plan.replacements import handover, offline_move, waves_of, with_window
+from tests.change_plan.replacements import (
+    handover,
+    offline_move,
+    older_offline_move,
+    waves_of,
+    with_window,
+)
 from tests.web.wizard.test_fixed_waves import tick
 from tests.web.wizard.test_task_editing import stored
 
@@ -54,16 +60,16 @@ def test_vm_that_may_be_listed_under_another_name_is_not_retired(change_after):
 
 
 def test_started_wave_of_version_1_4_0_keeps_its_dropped_vms(team, alice, monkeypatch):
-    plan = edited(offline_move(), FEWER_DESKTOPS | {("vms", "Shop", "count"): 9})
+    plan = edited(older_offline_move(), FEWER_DESKTOPS | {("vms", "Shop", "count"): 9})
     with monkeypatch.context() as earlier_version:
         for module in ("saving", "started_waves"):
             name = f"planner.services.plans.{module}.with_retirement_decided"
             earlier_version.setattr(name, lambda plan: plan)
         row = create_project(team=team, plan=plan, by=alice)
     tick(row, "vendor-3")
-    assert waves_of(stored(row)) == waves_of(offline_move())
+    assert waves_of(stored(row)) == waves_of(older_offline_move())
 
     save_plan(row=row, plan=with_window(row.document, 6), version=row.version, by=alice)
 
-    assert waves_of(stored(row))["vendor-3"] == waves_of(offline_move())["vendor-3"]
+    assert waves_of(stored(row))["vendor-3"] == waves_of(older_offline_move())["vendor-3"]
     assert change_plan(stored(row)).tasks[-1].work.vms == ("Shop-10",)

@@ -15,7 +15,13 @@ from planner.services.plans.merging import ConflictChoices
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project, update_option
 from planner.services.plans.undo import restore_revision, undo_save
-from tests.change_plan.replacements import handover, offline_move, waves_of, with_window
+from tests.change_plan.replacements import (
+    handover,
+    offline_move,
+    older_offline_move,
+    waves_of,
+    with_window,
+)
 from tests.web.wizard.test_task_editing import open_form, press, select, stored
 
 WAVE = "vendor-2"
@@ -61,7 +67,7 @@ def today_of(row):
 
 def test_unsaved_plan_has_the_waves_of_version_1_4_0():
     """Its progress refers to these names, and nothing else records their VMs."""
-    assert waves_of(offline_move()) == {
+    assert waves_of(older_offline_move()) == {
         "pilot": ("Desk-1",),
         "vendor-1": ("Shop-1", "Shop-2", "Shop-3", "Shop-4", "Shop-5"),
         "vendor-2": ("Shop-6", "Shop-7", "Shop-8", "Shop-9", "Shop-10"),

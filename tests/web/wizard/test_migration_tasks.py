@@ -134,8 +134,9 @@ def test_vms_move_to_another_and_a_new_wave_and_the_rest_gets_a_date(web, row):
 
 def test_vm_of_a_replacement_moves_and_its_new_wave_is_shown(web, team, alice):
     row = create_project(team=team, plan=offline_move(), by=alice)
+    whole_wave = dict.fromkeys(waves_of(stored(row))["vendor-4"], "move_vms.vendor-1")
 
-    page = move(select(web, row, "move_vms.vendor-4"), {"Ledger": "move_vms.vendor-1"})
+    page = move(select(web, row, "move_vms.vendor-4"), whole_wave)
 
     assert "Ledger" in waves_of(stored(row))["vendor-1"]
     assert entered(page)["key"] == "move_vms.vendor-1"
