@@ -8,10 +8,12 @@ from django.shortcuts import redirect, render
 from django.utils.text import capfirst
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
+from planner.change_plan import change_plan
 from planner.comparison.changed_values import changed_values
 from planner.comparison.planned_values import planned_values
 from planner.core.corrections import apply_corrections
 from planner.core.merge import Conflict, Side
+from planner.core.plan import Plan
 from planner.core.stored_baseline import cluster_description
 from planner.designer.corrected_changes import with_corrected_hardware
 from planner.models import Action
@@ -98,9 +100,16 @@ def update(request: PageRequest, code: UUID) -> HttpResponse:
         "resized": changed_values(followed, resized),
         "questions": questions,
         "is_incomplete": is_incomplete,
-        "warnings": correction.warnings,
+        "warnings": [*_new_downtime(opened.plan, followed), *correction.warnings],
     }
     return render(request, "plan/today_update.html", context)
+
+
+def _new_downtime(before: Plan, after: Plan) -> list[str]:
+    old, new = change_plan(before), change_plan(after)
+    if new.downtime_statement == old.downtime_statement:
+        return []
+    return [f"The downtime changes. {new.downtime_statement}"]
 
 
 def _question(conflict: Conflict, chosen: Side | None, *, is_post: bool) -> ConflictQuestion:
