@@ -12,6 +12,7 @@ from planner.models import Plan as PlanRow
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import plan_change
+from tests.support.faults import WITNESS, cluster_with
 from tests.support.pages import form_data
 from tests.support.projects import (
     a_running_project,
@@ -75,6 +76,27 @@ def test_outdated_option_offers_update(web, outdated, side, memory_gib):
     plan = snapshot(outdated)
     assert (plan.baseline.nodes[1].memory_gib, plan.nodes[1].memory_gib) == (192, memory_gib)
     assert "is outdated" not in response.text
+
+
+def test_update_warns_that_vms_would_now_stop(web, team, alice):
+    today, option = a_running_project(team, alice, MORE_MEMORY)
+    create_first_offer(row=today, by=alice)
+    accept(release(today, alice), alice, "")
+    save(today, alice, with_node("HD-HV1", memory_gib=32))
+
+    warnings = web.get(url("plan-today-update", option)).context["warnings"]
+
+    assert ["must stop" in warning for warning in warnings] == [True]
+
+
+def test_accepted_repair_has_nothing_to_order(web, team, alice):
+    today, option = a_running_project(team, alice, lambda plan: plan, today=cluster_with(WITNESS))
+    create_first_offer(row=today, by=alice)
+    accept(release(today, alice), alice, "")
+
+    step = web.get(url("plan", option)).context["next"]
+
+    assert step.url == url("plan-documents-progress", option)
 
 
 def test_update_applies_only_what_was_shown(web, project, outdated, alice):
