@@ -13,6 +13,7 @@ from planner.services.offers.released import released_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
+from planner.services.sharing import create_link
 from planner.services.worker import run_batch
 from planner.web.proposal.send_page import Proposal
 from tests.change_plan.test_dates import SATURDAYS, migration
@@ -136,3 +137,21 @@ def test_program_still_publishes_after_the_start_but_is_warned(project, alice):
 
         assert released_offer(project.row).start_on == "2027-03-15"
         assert project.draft.prepared.proposal.offer.start_on == "2027-03-15"
+
+
+def test_proposal_that_was_accepted_on_paper_does_not_expire_for_the_client(project, alice, client):
+    project.publish()
+    _, token = create_link(row=project.row, by=alice, label="Client", days=90, shows="proposal")
+
+    with on("2027-02-10"):
+        assert not client.get(f"/s/{token}/").context["is_settled"]
+        enter_stage(row=project.row, stage="accepted", by=alice)
+        assert client.get(f"/s/{token}/").context["is_settled"]
+
+
+def test_review_shows_the_first_working_day_as_the_start(project, alice, sign_in):
+    project.revise(start_on="2027-02-06")  # a Saturday
+
+    page = sign_in(alice).get(reverse("plan-proposal-send", args=[project.row.code]))
+
+    assert page.context["starts_on"] == date(2027, 2, 8)
