@@ -18,6 +18,7 @@ from planner.core.formatting import (
     storage_size,
     tb,
 )
+from planner.core.grouping import by_key
 from planner.core.hardware import model_name
 from planner.core.plan import Plan
 from planner.documents.proposal.english.pieces import SWITCHES, price_name
@@ -113,6 +114,10 @@ def _with_details(text: str, details: str) -> str:
     return f"{text} ({details})" if details else text
 
 
+def _arrival_verb(plan: Plan, part: Part) -> str:
+    return "Keep" if plan.is_change and origin_of(plan, part) == KEPT else "Add"
+
+
 def _add_or_remove(verb: str, noun: str, details: Iterable[str]) -> Iterator[str]:
     for detail, count in Counter(details).items():
         yield f"{verb} {_with_details(pluralize(count, noun), detail)}."
@@ -131,7 +136,8 @@ def _resize_verb(old_size: float | None, new_size: float | None) -> str:
 
 def _server_changes(before: Plan, after: Plan) -> Iterator[str]:
     pairs, added, removed = _match(before, before.nodes, after, after.nodes)
-    yield from _add_or_remove("Add", "server", (_server_text(after, node) for node in added))
+    for verb, nodes in by_key((_arrival_verb(after, node), node) for node in added).items():
+        yield from _add_or_remove(verb, "server", (_server_text(after, node) for node in nodes))
     if removed:
         names = and_list(node.name for node in removed)
         yield f"Remove {pluralize(len(removed), 'server')} ({names})."
@@ -277,7 +283,7 @@ def _list(parts: PartCounts) -> str:
 def _array_changes(before: Plan, after: Plan) -> Iterator[str]:
     pairs, added, removed = _match(before, before.storage.arrays, after, after.storage.arrays)
     for array in added:
-        yield f"Add {_array_text(after, array)}."
+        yield f"{_arrival_verb(after, array)} {_array_text(after, array)}."
     for array in removed:
         yield f"Remove {_array_text(before, array)}."
     for old, new in pairs:

@@ -4,9 +4,12 @@ from dataclasses import replace
 
 import pytest
 
+import clusterwright
+from planner.core.baseline import start_change
 from planner.core.formatting import TIMES
 from planner.sizing import quick_start
 from planner.web.wizard.hardware_changes import describe_hardware, describe_licenses
+from tests.support.running import running_cluster
 
 ANSWERS = {"server": "2 x 16 cores, 512 GB", "nodes": 3}
 
@@ -90,3 +93,12 @@ def test_first_nic_model_names_the_cards_and_another_replaces_them(plan):
 
     assert sentences(plan, with_model("E810")) == ["Use E810 NICs in each of the 3 servers."]
     assert sentences(with_model("E810"), with_model("CX6"))[0].startswith("Replace the NICs")
+
+
+def test_hardware_that_stays_after_all_is_kept_and_not_added():
+    today = running_cluster()
+    replaced = clusterwright.changes(today, replace=["servers", "array"]).plan
+
+    verbs = {sentence.split()[0] for sentence in describe_hardware(replaced, start_change(today))}
+
+    assert verbs == {"Keep", "Remove"}
