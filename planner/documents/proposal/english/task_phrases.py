@@ -89,7 +89,9 @@ def describe_work(tasks: Tasks) -> str:
     def importance(template: str) -> tuple[bool, bool]:
         return not outages(groups[template]), groups[template][0].kind in MINOR_KINDS
 
-    selected = sorted(groups, key=importance)[:MAX_PHRASES]
+    selected = sorted(groups, key=importance)
+    if len(selected) > MAX_PHRASES + 1:  # Counting a single one would save no room.
+        selected = selected[:MAX_PHRASES]
     phrases = [_phrase(template, groups[template]) for template in groups if template in selected]
     text = ". ".join(phrase.removesuffix(".") for phrase in phrases)
     other_count = len(tasks) - sum(len(groups[template]) for template in selected)
