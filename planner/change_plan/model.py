@@ -22,7 +22,6 @@ from planner.change_plan.task import (
     task_numbers,
 )
 from planner.change_plan.timetable import Timetable
-from planner.change_plan.vm_versions import vms_needing_sse42
 from planner.change_plan.work import (
     Prepare,
 )
@@ -334,7 +333,7 @@ class ChangePlan:
         ):
             return ""
         subject = "Any VM that cannot move to the new processors while running"
-        if has_unproven_waves and vms_needing_sse42(self.waves[0].before):
+        if has_unproven_waves:
             return f"{subject} needs a shutdown, which may last until it has moved."
         return f"{subject} needs a short shutdown."
 

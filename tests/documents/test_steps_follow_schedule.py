@@ -32,7 +32,7 @@ from tests.documents.build_steps.plans import listed
 from tests.documents.build_steps.test_kept_hosts import text_of
 from tests.documents.proposal.test_kept_hosts import esxi, standalone, work_of
 from tests.documents.proposal.test_running_cluster import prepared
-from tests.support.kept_hosts import one_kept_host, with_ordered_memory
+from tests.support.kept_hosts import one_kept_host, three_esxi_hosts, with_ordered_memory
 
 
 @cache
@@ -59,6 +59,13 @@ def test_one_host_becomes_a_cluster_without_stopping_all_vms():
     assert omission.consequence in work_of(standalone()).omitted_tests[0]
     assert change_plan(as_stored(standalone())).full_validation
     assert not one_kept_host(storage="SMB").work.edits
+
+
+def test_rollback_promise_excludes_a_domain_controller_that_has_been_converted():
+    converted = three_esxi_hosts(vms="DC: 2 x 2/4/60; App: 30 x 2/16/60", array_free="12 TB")
+
+    assert "all VMs except domain controllers" in repr(work_of(converted))
+    assert "return all VMs to" in repr(work_of(standalone()))
 
 
 def test_memory_upgrade_of_a_kept_host_is_named_in_its_task_and_on_the_first_page():

@@ -184,7 +184,7 @@ def _verify(plan: Plan, methods: Sequence[Method]) -> Step:
             "activated.",
             _reactivation(plan),
             "" if "guest" in methods else ENCRYPT_AGAIN,
-            "Add each VM to backup and monitoring, and run its first backup.",
+            "Add each VM to backup and monitoring. Run its first backup after the day's last wave.",
             "Exclude the source VM from its backup job, and revoke its backup license. Protect its "
             "last backup from before the downtime against expiry.",
         ),

@@ -47,8 +47,8 @@ def fixed_disk_note(plan: Plan, method: Method) -> str:
         return ""
     return (
         "With Veeam Instant Recovery, even a disk that is listed as Fixed arrives as dynamically "
-        "expanding. If it must be fixed, convert it later with Edit Disk in Hyper-V Manager, "
-        "which takes another shutdown and space for a second copy."
+        "expanding. Leave it that way. Converting it with Edit Disk in Hyper-V Manager is not part "
+        "of this work, and takes another shutdown and space for a second copy."
     )
 
 

@@ -6,6 +6,7 @@ from planner.change_plan import ChangePlan, Task
 from planner.change_plan.kept_hosts.periods import count_unprotected_vms, joined_periods
 from planner.change_plan.kept_hosts.wording import TEST_RISK
 from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
+from planner.change_plan.new_cluster.controllers import copied_controllers
 from planner.change_plan.work import BuildCluster
 from planner.core.formatting import and_list, date
 from planner.core.kept_hosts import existing_hosts, kept_hosts, other_nodes
@@ -111,8 +112,14 @@ def _no_return(cluster: ClusterWork) -> str:
     task = cluster.change.point_of_no_return
     if task is None:
         return ""
+    change = cluster.change
+    has_moved_controller = any(
+        wave.number < task.number and copied_controllers(cluster.plan, move)
+        for wave, move in zip(change.waves, change.vm_moves, strict=True)
+    )
+    vms = "all VMs except domain controllers" if has_moved_controller else "all VMs"
     return (
-        f"Before {date(task.starts_on)}, you can return all VMs to your current platform, and we "
+        f"Before {date(task.starts_on)}, you can return {vms} to your current platform, and we "
         "continue past that point only with your approval."
     )
 
