@@ -9,13 +9,16 @@ from planner.diagrams.cluster import DrawingOptions, draw_cluster
 from planner.documents.content.blocks import Table
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_html
+from planner.documents.proposal.english.summary import who_answers
 from planner.documents.proposal.preparation import document, prepare, remarks
 from planner.offers.schema import (
     Buyer,
+    Contact,
     Goal,
     Migration,
     MoveCost,
     MoveWave,
+    Offer,
     Option,
     Price,
     Situation,
@@ -457,3 +460,12 @@ def test_proposal_is_addressed_to_the_plans_contact_unless_it_names_a_signatory(
 
     assert f"{plan.client.contact}, {plan.client.name}" in text(plan)
     assert plan.client.contact not in text(plan, client=Buyer(signatory="Sam Ito"))
+
+
+def test_abbreviated_tax_and_nameless_contact_are_not_doubled():
+    contact = Contact(name="sam@example.com", email="sam@example.com")
+    offer = Offer(tax_name="MwSt.")
+    offer = replace(offer, provider=replace(offer.provider, contacts=(contact,)))
+
+    assert offer.tax == "MwSt"
+    assert who_answers(offer).count(contact.email) == 1
