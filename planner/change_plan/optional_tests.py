@@ -28,7 +28,7 @@ def optional_tests(key: str, work: Work) -> tuple[OptionalTest, ...]:
     tests = []
     if isinstance(work, FullValidation):
         consequence = (
-            "It stops VMs to test the disks that they use. "
+            "A full validation stops VMs to test the disks that they use. "
             f"Microsoft asks for it after {and_list(work.causes)}, and may require it before "
             "helping with a support case. A fault in those disks may go unnoticed until a failover."
         )

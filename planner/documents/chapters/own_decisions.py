@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
+from planner.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.model import task_numbers
 from planner.documents.chapters.resilience import in_words
@@ -52,4 +53,7 @@ def window_statements(change: ChangePlan) -> Iterator[str]:
 
 def omitted_tests(change: ChangePlan) -> Iterator[Text]:
     for test in change.omissions:
-        yield Text((Strong(f"{test.statement} "), f"{test.consequence} Reason: {test.reason}"))
+        explanation = f"{test.consequence} Reason: {test.reason}"
+        if test.reason == ONLY_SPARE_LUN.omitted_because:  # It says what is done instead.
+            explanation = f"{test.reason} {test.consequence}"
+        yield Text((Strong(f"{test.statement} "), explanation))
