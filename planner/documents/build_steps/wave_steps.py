@@ -75,8 +75,8 @@ def _actions(change: ChangePlan, task: Task, wave: MoveVms) -> Iterator[Instruct
     backup_servers = [name for name in wave.vms if BACKUP.search(name)]
     if backup_servers and wave.needs_shutdown:
         yield (
-            f"Stop {all_names(backup_servers)} only while no backup or restore runs. After the "
-            "move, check the repositories, and run any first backups that earlier waves still lack."
+            f"Stop {all_names(backup_servers)} only while no backup or restore runs. Afterward, "
+            "check the repositories, and run any first backups that earlier waves still lack."
         )
     for step in keep_domain_controller(task):
         yield Caution(step.how)
