@@ -8,6 +8,7 @@ from planner.core.baseline import start_change
 from planner.core.paths import change_part
 from planner.core.vms import disks_by_volume
 from planner.designer.assumptions import with_entered
+from planner.designer.new_volumes import successor_sizes
 from planner.designer.questions.volumes import volume_rows
 from planner.recommendation import recommend
 from planner.rules import Level, check
@@ -122,3 +123,9 @@ def test_capacity_that_fits_only_as_tib_is_a_question_until_a_volume_grows(capac
 
     assert capacity_findings(plan) == capacity_findings(change) == {(Level.UNKNOWN, "usable_gib")}
     assert capacity_findings(extended) == {(Level.BLOCKER, None)}
+
+
+def test_successor_of_a_lightly_filled_volume_keeps_its_size():
+    plan = change_part(running_cluster(), "storage/volumes/CSV01", size_gib=20_000)
+
+    assert successor_sizes(plan, plan.storage.volumes)["CSV01"] == 20_000

@@ -10,7 +10,7 @@ from planner.documents.proposal.preparation import document, prepare, price_work
 from planner.offers import offer_json
 from planner.offers.move_costs import move_costs
 from planner.offers.prices import annual_total, discount, discounted_sums, total, vat
-from planner.offers.schema import Migration, Offer, Payment, Price
+from planner.offers.schema import Migration, Offer, Payment, Piece, Price
 from planner.web.sharing.proposal_content import ProposalContent
 from tests.documents.proposal.reading import Html, sheet
 from tests.support.builders import example
@@ -44,6 +44,21 @@ def test_cost_comparison_uses_discounted_prices():
     hardware, _, annual = move_costs(OFFER, Migration(years=(1,)))
 
     assert (hardware.amounts_cents, annual.amounts_cents) == ((0, 9_004), (0, 900))
+
+
+def test_servers_that_are_replaced_anyway_get_the_discount_on_both_sides():
+    server = replace(line("hardware", 10_000), piece=Piece(kind="server"))
+    offer = replace(OFFER, prices=(server,))
+
+    (hardware,) = move_costs(offer, Migration(years=(1,), replaces_hosts=True))
+
+    assert hardware.amounts_cents == (9_000, 9_000)
+
+
+def test_annual_total_excludes_optional_items():
+    extra = replace(line("yearly", 500), name="Monitoring", optional=True)
+
+    assert annual_total(replace(OFFER, prices=(*LINES, extra)), "A") == 900
 
 
 def test_discount_is_stored_only_when_set_and_cannot_exceed_price():

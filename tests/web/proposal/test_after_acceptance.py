@@ -3,6 +3,9 @@
 from django.urls import reverse
 
 from planner.services.offers.accepted import accepted_order
+from planner.services.proposal_links import proposal_for_link
+from planner.services.releases import withdraw_release
+from planner.services.sharing import create_link
 from tests.support.projects import a_bare_project, accept, plans_of, release
 
 
@@ -27,3 +30,14 @@ def test_withdrawal_warns_that_it_ends_the_accepted_order(sign_in, team, alice):
 
     first = plans_of(row)["A"]
     assert (first.project.accepted, accepted_order(first)) == (None, None)
+
+
+def test_link_returns_to_the_earlier_version_when_the_newest_is_withdrawn(team, alice):
+    row = a_bare_project(team, alice)["A"]
+    first, second = release(row, alice), release(row, alice)
+    shown = {"shows": "proposal", "follows_releases": True}
+    link, _ = create_link(row=row, by=alice, label="Client", days=30, **shown)
+
+    withdraw_release(release=second, by=alice, because="The price is wrong.")
+
+    assert proposal_for_link(link) == first

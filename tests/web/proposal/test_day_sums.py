@@ -6,6 +6,7 @@ from planner.offers.prices import sums
 from planner.schema import MaintenanceWindow, OwnWork
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
+from planner.web.proposal.day_sums import TIMES, DaySum, Visit
 from tests.support.builders import example
 from tests.support.pages import form_data
 from tests.support.projects import a_running_project, save
@@ -46,3 +47,11 @@ def test_accepted_days_of_a_migration_follow_its_waves(web, team, alice):
     save(row, alice, lambda plan: replace(plan, vms=plan.vms[:1]))
 
     assert days_of(row, alice)["Migration"]["A"] < before["Migration"]["A"]
+
+
+def test_many_equal_visits_share_a_line_with_all_of_their_days():
+    visits = [Visit(next(iter(TIMES)), (), 120)] * 13
+
+    (line,) = DaySum("A", visits, field=None).lines
+
+    assert line.days == 6.5

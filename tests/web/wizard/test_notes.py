@@ -1,5 +1,7 @@
 """Tests for the notes on powered-off VMs and on unassigned array capacity."""
 
+import re
+
 import pytest
 
 from planner.documents.content.document_info import DocumentInfo
@@ -11,6 +13,7 @@ from planner.offers.schema import Offer, Option
 from planner.sizing import quick_start
 from planner.vmware.existing_vms import CountRules, with_counted_vms, with_powered_off
 from planner.web.wizard.storage_need import describe_need
+from planner.web.wizard.vm_totals import estimate_vcpus
 from tests.support.stored import now
 from tests.web.wizard.pages import EXPORT, open_step
 
@@ -50,6 +53,19 @@ def test_storage_step_names_the_capacity_that_is_left_unassigned():
 
     assert "On SAN01, 10.2\u202fTB (34%) is left unassigned" in describe_need(large)
     assert "unassigned" not in describe_need(sized)
+
+
+def test_parts_of_the_storage_need_add_up():
+    text = describe_need(quick_start({"vms": "100 x 2/8/500"}))
+
+    total, *parts = map(float, re.findall(r"([\d.]+)\sTB", text)[:4])
+
+    assert sum(parts) == pytest.approx(total, abs=0.2)
+
+
+@pytest.mark.parametrize(("memory_gib", "vcpus"), [(80, 40), (400, 100), (4000, 320)])
+def test_totals_get_2_to_16_vcpus_for_each_vm(memory_gib, vcpus):
+    assert estimate_vcpus(20, memory_gib) == vcpus
 
 
 def test_importing_another_inventory_keeps_the_count_of_powered_off_vms(imported):

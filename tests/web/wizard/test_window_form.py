@@ -111,6 +111,12 @@ def test_impossible_closed_period_is_refused(plan, first, last, field_id, messag
     assert message in dict(form.corrections)[field_id]
 
 
+def test_closed_period_can_end_on_its_first_day(plan):
+    form = filled(WindowForm, plan, closed_from="2027-03-01", closed_to="2027-03-01")
+
+    assert [period.first_day for period in saved(form).closed] == ["2027-03-01"]
+
+
 def test_closed_dates_need_no_window_and_are_shown_as_they_can_be_read(plan):
     columns = {
         "closed_from": ["2027-03-01", "", "2028-03-01", "2027-12-24"],
