@@ -81,12 +81,10 @@ def _restart(work: EnableCompatibility) -> Iterator[str]:
         yield from block(f"if ({processor_mode.IS_TOO_OLD})", [advice, "continue"])
     yield "$nics = @($vm.NetworkAdapters | Where-Object { $_.DynamicMacAddressEnabled })"
     yield "if ($name -notin $static) { $nics = @() }"
-    yield "$processor = $vm | Get-VMProcessor"
-    yield "$isSet = $processor.CompatibilityForMigrationEnabled"
-    if work.is_on_cluster:
-        yield "$mode = $processor.CompatibilityForMigrationMode"
-        yield "$isSet = $isSet -and $mode -eq 'CommonClusterFeatureSet'"
-    yield "if ($isSet -and -not $nics) { continue }"
+    if not work.is_on_cluster:  # There, even a VM in this mode must restart to suit a new node.
+        yield "$processor = $vm | Get-VMProcessor"
+        yield "$isSet = $processor.CompatibilityForMigrationEnabled"
+        yield "if ($isSet -and -not $nics) { continue }"
     yield "$wasRunning = $vm.State -eq 'Running'"
     yield "if ($wasRunning) { $vm | Stop-VM }"
     if work.updates_versions:
