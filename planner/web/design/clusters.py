@@ -10,7 +10,6 @@ from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.core.formatting import and_list, join_names, pluralize
-from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
 from planner.services.clusters import create_clusters
 from planner.services.moves import change_settings
@@ -111,8 +110,7 @@ def create(request: PageRequest, code: UUID) -> HttpResponse:
     messages.success(
         request, f"{message} The original plan still contains all VMs and is unchanged."
     )
-    if kept_hosts(opened.plan):
-        _report_kept_hardware(request, [row.document for row in rows], opened.plan)
+    _report_kept_hardware(request, [row.document for row in rows], opened.plan)
     return redirect(rows[0])
 
 
