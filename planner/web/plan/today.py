@@ -8,7 +8,7 @@ from django.shortcuts import redirect, render
 from django.utils.text import capfirst
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from planner.change_plan import change_plan
+from planner.change_plan import ChangePlan, change_plan
 from planner.comparison.changed_values import changed_values
 from planner.comparison.planned_values import planned_values
 from planner.core.corrections import apply_corrections
@@ -107,9 +107,15 @@ def update(request: PageRequest, code: UUID) -> HttpResponse:
 
 def _new_downtime(before: Plan, after: Plan) -> list[str]:
     old, new = change_plan(before), change_plan(after)
-    if new.downtime_statement == old.downtime_statement:
+    if new.downtime == old.downtime and _outages(new) == _outages(old):
         return []
     return [f"The downtime changes. {new.downtime_statement}"]
+
+
+def _outages(change: ChangePlan) -> list[tuple[int, int | None]]:
+    return [
+        (len(task.stopped_vms), task.downtime_minutes) for task in change.tasks if task.stops_vms
+    ]
 
 
 def _question(conflict: Conflict, chosen: Side | None, *, is_post: bool) -> ConflictQuestion:
