@@ -96,7 +96,7 @@ def test_accepted_repair_has_nothing_to_order(web, team, alice):
 
     step = web.get(url("plan", option)).context["next"]
 
-    assert step.url == url("plan-documents-progress", option)
+    assert step.builds_cluster
 
 
 def test_update_applies_only_what_was_shown(web, project, outdated, alice):
