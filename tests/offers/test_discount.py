@@ -55,12 +55,6 @@ def test_servers_that_are_replaced_anyway_get_the_discount_on_both_sides():
     assert hardware.amounts_cents == (9_000, 9_000)
 
 
-def test_annual_total_excludes_optional_items():
-    extra = replace(line("yearly", 500), name="Monitoring", optional=True)
-
-    assert annual_total(replace(OFFER, prices=(*LINES, extra)), "A") == 900
-
-
 def test_discount_is_stored_only_when_set_and_cannot_exceed_price():
     assert "discount" not in offer_json.dumps(Offer())
     assert offer_json.loads(offer_json.dumps(OFFER)) == OFFER

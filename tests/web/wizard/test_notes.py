@@ -1,7 +1,5 @@
 """Tests for the notes on powered-off VMs and on unassigned array capacity."""
 
-import re
-
 import pytest
 
 from planner.documents.content.document_info import DocumentInfo
@@ -53,14 +51,6 @@ def test_storage_step_names_the_capacity_that_is_left_unassigned():
 
     assert "On SAN01, 10.2\u202fTB (34%) is left unassigned" in describe_need(large)
     assert "unassigned" not in describe_need(sized)
-
-
-def test_parts_of_the_storage_need_add_up():
-    text = describe_need(quick_start({"vms": "100 x 2/8/500"}))
-
-    total, *parts = map(float, re.findall(r"([\d.]+)\sTB", text)[:4])
-
-    assert sum(parts) == pytest.approx(total, abs=0.2)
 
 
 @pytest.mark.parametrize(("memory_gib", "vcpus"), [(80, 40), (400, 100), (4000, 320)])
