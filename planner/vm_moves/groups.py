@@ -13,18 +13,17 @@ from fnmatch import translate
 from typing import NamedTuple
 
 from planner.analysis.waves import ORDER, MoveGroup
+from planner.core.appliance_names import BACKUP, VMWARE_OWN
 from planner.core.grouping import by_key
 from planner.importers.application_list import ListedVm
 from planner.importers.vms.inventory import SourceVm
 from planner.schema import Application
-from planner.vm_moves.rows import is_vmware_own
 
 MIN_PORT_GROUPS = 4  # a port group implies an application only if it has at most 1/4 of the VMs
 Unit = list[SourceVm]  # VMs that must migrate together
 Halves = frozenset[tuple[str, int]]
 NAME_PREFIX = re.compile(r"[^\W\d_]+")
 DATABASE = re.compile(r"sql|oracle|(?<![a-z])db(?![a-z])", re.IGNORECASE)
-BACKUP = re.compile(r"backup|veeam|commvault|avamar|nakivo|rubrik|cohesity", re.IGNORECASE)
 
 
 class Grouping(NamedTuple):
@@ -232,7 +231,7 @@ def moves_last(unit: Unit) -> bool:
 
     That is the case if it contains a backup server or a VMware appliance such as vCenter.
     """
-    return any(is_vmware_own(vm) or BACKUP.search(vm.name) for vm in unit)
+    return any(VMWARE_OWN.search(vm.name) or BACKUP.search(vm.name) for vm in unit)
 
 
 def _group_inseparable_vms(vms: Sequence[SourceVm]) -> list[Unit]:

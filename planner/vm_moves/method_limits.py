@@ -2,11 +2,11 @@
 
 import re
 
+from planner.core.appliance_names import BACKUP
 from planner.core.guest_os import WINDOWS_10, WINDOWS_2012_R2, parse_guest_os
 from planner.importers.vms.inventory import SourceVm
 from planner.schema.migration import Method
 from planner.vm_moves.choices import Platform
-from planner.vm_moves.groups import BACKUP
 from planner.vm_moves.methods import METHODS
 
 BSD = re.compile(r"bsd|pfsense|opnsense|freenas|truenas core", re.IGNORECASE)

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Self
 
+from planner.core.appliance_names import WITH_VMWARE, is_appliance
 from planner.core.plan import Plan, with_migration
 from planner.core.references import reference_faults
 from planner.core.renaming import remove_references
@@ -16,9 +17,8 @@ from planner.schema import Vm
 from planner.sizing.vms import POWERED_OFF
 from planner.vm_moves.appliances import retired_appliances, with_retired
 from planner.vm_moves.choices import choices_of
-from planner.vm_moves.rows import entered_row, implied_rules, is_vmware_own
+from planner.vm_moves.rows import entered_row, implied_rules
 
-WITH_VMWARE = "Retired with VMware"
 OTHER_CLUSTER = "Cluster not selected"
 REMOVED = "Removed from the plan"
 BY_SWITCH = (WITH_VMWARE, POWERED_OFF)  # exclusions that the page's toggles control
@@ -53,13 +53,13 @@ class CountRules:
     def appliances_of(self, inventory: Inventory) -> list[SourceVm]:
         """Return the running VMware appliances in the clusters that were imported."""
         imported = (vm for vm in inventory.machines if vm.cluster not in self.other_clusters)
-        return [vm for vm in imported if is_vmware_own(vm) and vm.power != "off"]
+        return [vm for vm in imported if is_appliance(vm.name, vm.guest_os) and vm.power != "off"]
 
     def _mark_if_excluded(self, vm: SourceVm) -> SourceVm:
         is_standalone_server = "physical" in vm.traits and not vm.cluster
         if vm.cluster in self.other_clusters and not is_standalone_server:
             return replace(vm, left_out=vm.left_out or OTHER_CLUSTER)
-        if self.without_own and is_vmware_own(vm):
+        if self.without_own and is_appliance(vm.name, vm.guest_os):
             return replace(vm, left_out=vm.left_out or WITH_VMWARE)
         return vm
 

@@ -10,7 +10,7 @@ from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.core.formatting import join_names, pluralize
 from planner.schema import OldHost
-from planner.vm_moves.appliances import listed_appliances
+from planner.vm_moves.appliances import possible_appliances
 from planner.vm_moves.choices import source_platform
 
 REASONS_BETWEEN_HOSTS: dict[StopCause, str] = STOP_REASONS | {
@@ -53,7 +53,7 @@ def order_assumptions(site: Site) -> Iterator[Confirmation]:
             f"{pluralize(len(site.unlocated), 'VM')}, so it assumes an even spread.",
             "List the VMs on each host. If they differ, import an inventory with each VM's host.",
         )
-    has_appliances = site.appliances or listed_appliances(site.plan)
+    has_appliances = site.appliances or possible_appliances(site.plan)
     if source_platform(site.plan) == "vmware" and not has_appliances:
         yield Confirmation(
             "vcenter-memory",

@@ -46,6 +46,7 @@ class VmMove:
     unit: str = ""
     bundle: str = ""
     has_unlisted_guest: bool = False  # a Linux version that Microsoft does not support
+    is_separate: bool = False  # It may be an appliance, so it has no effect on the other waves.
 
     @property
     def cause(self) -> StopCause | None:

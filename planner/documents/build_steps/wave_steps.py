@@ -8,6 +8,7 @@ from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.kept_hosts.sides import Sides
 from planner.change_plan.new_cluster.move_vms import MoveVms
+from planner.core.appliance_names import BACKUP
 from planner.core.formatting import date, hours, pluralize, storage_size
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
@@ -20,7 +21,6 @@ from planner.documents.build_steps.temporary_controller import keep_domain_contr
 from planner.documents.build_steps.waves import records
 from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.vm_moves.choices import choices_of
-from planner.vm_moves.groups import BACKUP
 from planner.vm_moves.methods import METHODS
 
 METHOD, DOWNTIME, ROLLBACK = "Method", "Downtime", "Rollback"

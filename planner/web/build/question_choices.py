@@ -68,5 +68,5 @@ def _unset_values(topic: FormTopic) -> list[Question]:
 def _as_free_text(question: OpenQuestion) -> LinkChoice:
     """Ask in words, because a link hides any field that has a value, even an invented one."""
     words = question.text if question.guess else f"{question.text} {question.details}"
-    owners = (Owner.CLIENT,) if question.guess else ()
+    owners = (Owner.CLIENT,) if question.guess or not question.missing else ()
     return LinkChoice(f"text-{question.key}", question.text, [Question(words=words)], owners)

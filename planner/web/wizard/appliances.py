@@ -12,6 +12,8 @@ from planner.vm_moves.appliances import (
     conversion_warning,
     converted_appliances,
     retired_appliances,
+    undecided_vms,
+    with_confirmed,
     with_migrated,
     with_retired,
 )
@@ -37,7 +39,7 @@ def appliance_choices(opened: OpenedPlan) -> list[ApplianceChoice]:
         moving = {name for wave in planned_waves(plan) if wave.name in started for name in wave.vms}
         for vm in converted:
             if moving.isdisjoint(instance_names(vm)):
-                warning = conversion_warning(plan, vm.name)
+                warning = conversion_warning(plan, vm)
                 choices.append(ApplianceChoice(vm.name, is_retired=False, warning=warning))
     return choices
 
@@ -45,12 +47,21 @@ def appliance_choices(opened: OpenedPlan) -> list[ApplianceChoice]:
 def save_appliance_choice(request: PageRequest, opened: OpenedPlan) -> None:
     retires = "retire" in request.POST
     name = request.POST["retire" if retires else "migrate"]
+    seen = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
     offered = [choice.name for choice in appliance_choices(opened) if choice.is_retired != retires]
     if name not in offered:
         messages.warning(request, "Nothing was changed, because that choice no longer applies.")
         return
-    seen = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
-    plan = with_retired(seen, [name]) if retires else with_migrated(seen, name)
+    plan = (
+        with_confirmed(with_retired(seen, [name]), [name]) if retires else with_migrated(seen, name)
+    )
     summary = f"{name} will be {'retired with VMware' if retires else 'migrated'}"
     if row := save_from_button(request, opened, plan, summary):
+        message_done(request, row, f"{summary}.")
+
+
+def confirm_vms(request: PageRequest, opened: OpenedPlan) -> None:
+    seen = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
+    summary = "Confirmed which VMs are migrated"
+    if row := save_from_button(request, opened, with_confirmed(seen, undecided_vms(seen)), summary):
         message_done(request, row, f"{summary}.")

@@ -7,6 +7,7 @@ from django.shortcuts import redirect, render
 from django.views.decorators.http import require_safe
 
 from planner.change_plan import change_plan
+from planner.documents.open_questions import appliance_question
 from planner.web.http import PageRequest
 from planner.web.migration_refusals import migration_refusals
 from planner.web.plan_access import open_plan, plan_page
@@ -34,6 +35,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "refusals": migration_refusals(plan),
         "work": change,
         "appliances": appliance_choices(opened),
+        "appliance_question": appliance_question(plan),
     }
     if any(wave.vms for wave in change.vm_moves):
         context |= tasks_context(request, opened)

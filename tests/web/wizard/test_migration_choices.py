@@ -9,11 +9,14 @@ from planner.services.plans.saving import create_plan
 from tests.change_plan.migrations import warnings
 from tests.change_plan.test_even_waves import as_stored, to_new_servers
 from tests.change_plan.test_retired_appliances import (
+    PHOTON,
     WITH_VCENTER,
     WORKLOAD,
+    is_questioned,
     listing_vcenter,
     moved,
     retired,
+    with_vm,
 )
 from tests.support.kept_hosts import one_kept_host
 
@@ -72,3 +75,21 @@ def test_warning_in_an_older_plan_offers_to_retire_vcenter(step_of):
     plan = step.post(retire="VCSA")
     assert moved(plan) == moved(before) - {"VCSA"}
     assert retired(plan) == ["VCSA"]
+
+
+@pytest.mark.parametrize(
+    ("answer", "retired_vms"), [({"retire": "VC01"}, ["VC01"]), ({"confirm_vms": "1"}, [])]
+)
+def test_question_about_a_possible_appliance_is_answered_on_the_migration_step(
+    step_of, answer, retired_vms
+):
+    step = step_of(with_vm(to_new_servers(WORKLOAD), "VC01", PHOTON))
+    questions_url = reverse("plan-questions", args=[step.row.code])
+
+    page = step.web.get(questions_url, {"answer": "appliances"}, follow=True)
+    assert 'name="retire" value="VC01"' in page.text
+    plan = step.post(**answer)
+
+    assert retired(plan) == retired_vms
+    assert not is_questioned(plan)
+    assert 'name="confirm_vms"' not in step.html()
