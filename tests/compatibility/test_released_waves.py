@@ -17,9 +17,9 @@ MOVED = {
         "move_vms.pilot": "2027-03-18",
         "move_vms.wave-2": "2027-03-22",
         "change_settings.compatibility": "2027-04-03",
-        "add_node.host-1": "2027-04-05",
-        "validate": "2027-04-10",
-        "full_validation": "2027-04-10",
+        "add_node.host-1": "2027-03-30",
+        "validate": "2027-04-03",
+        "full_validation": "2027-04-03",
     },
     "kept-esxi-one-controller": {
         "add_node.host-2": "2027-03-18",
