@@ -119,8 +119,9 @@ function Update-VMVersion([Parameter(ValueFromPipeline)] $InputObject, [switch] 
     if ($InputObject.State -ne 'Off') { throw "$($InputObject.Name) is not off." }
     $InputObject.Version = $Builds[$World.Version].VmVersion
 }
-function Set-VMMemory([string] $VMName, [bool] $DynamicMemoryEnabled, [int64] $MinimumBytes, [int64] $MaximumBytes) {
+function Set-VMMemory([string] $VMName, [bool] $DynamicMemoryEnabled, [int64] $MinimumBytes, [int64] $MaximumBytes, [int64] $StartupBytes) {
     $vm = Select-Named $Here.VMs $VMName 'VM'
+    if ($StartupBytes) { $vm.MemoryStartup = $StartupBytes }
     $vm.DynamicMemoryEnabled = $DynamicMemoryEnabled
     $vm.MemoryMinimum = $MinimumBytes
     $vm.MemoryMaximum = $MaximumBytes

@@ -125,6 +125,7 @@ FLAGS = {
     "StaticMac": "MAC address.*Static",
     "Tpm": "Virtual TPM",
     "NoCheckpoints": "Checkpoints.*Disabled",
+    "NoCompatibility": "Processor compatibility mode.*Disabled",
     "OwnTime": "Time synchronization.*Disabled",
     "HighlyAvailable": "",  # the rule, so only the exceptions are printed
 }

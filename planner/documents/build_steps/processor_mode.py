@@ -7,10 +7,12 @@ else, and for older VMs, the mode hides instructions that some guests need to st
 from collections.abc import Iterator
 
 from planner.change_plan.vm_versions import MIN_DYNAMIC_MODE_VERSION, has_dynamic_mode
+from planner.core.guest_os import parse_guest_os
 from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import block
+from planner.schema import Vm
 
-NEW_GUESTS = "Windows 11, Windows Server 2025, or RHEL 9 or later (including its rebuilds)"
+NEW_GUESTS = "Windows 11, Windows Server 2025, RHEL 9 (or a rebuild), SLES 16 or a later version"
 IS_TOO_OLD = f"[version] $vm.Version -lt '{MIN_DYNAMIC_MODE_VERSION}'"
 UPDATE_VERSION = tuple(block(f"if ({IS_TOO_OLD})", ["$vm | Update-VMVersion -Force"]))
 SELECT_EXEMPT = "$exempt = <VMs that need SSE4.2>"
@@ -23,6 +25,13 @@ EXEMPT_ADVICE = (
 def mode_parameters(*, is_dynamic: bool) -> str:
     mode = " -CompatibilityForMigrationMode CommonClusterFeatureSet" if is_dynamic else ""
     return f"-CompatibilityForMigrationEnabled $true{mode}"
+
+
+def is_exempt(cluster: Plan, vm: Vm) -> bool:
+    """Return whether a new VM stays out of the mode that the cluster's other VMs use."""
+    if not cluster.live_migration.processor_compatibility or has_dynamic_mode(cluster):
+        return False
+    return parse_guest_os(vm.guest_os or "").needs_sse42
 
 
 def enable_mode(*, is_dynamic: bool) -> str:

@@ -125,8 +125,8 @@ def _migration_actions(plan: Plan) -> Iterator[str]:
     if can_live_migrate(plan):
         yield "If the connection fails, check the live migration network and TCP port 6600."
     yield (
-        "If the processors are incompatible, match the firmware versions and settings, or shut "
-        "down the VM and enable processor compatibility."
+        "If the processors are incompatible, match the firmware versions and settings, or move the "
+        "VM while it is off."
     )
 
 

@@ -25,7 +25,13 @@ from planner.documents.build_steps.data_values import Entry, entries, gigabytes,
 from planner.documents.build_steps.model import run
 from planner.documents.build_steps.name_lists import MAX_NAMES, vm_list
 from planner.documents.build_steps.plan_terms import hyper_v_switch_name, is_2008r2
-from planner.documents.build_steps.processor_mode import mode_parameters
+from planner.documents.build_steps.processor_mode import (
+    EXEMPT_ADVICE,
+    NEW_GUESTS,
+    SELECT_EXEMPT,
+    enable_safe_mode,
+    mode_parameters,
+)
 from planner.documents.build_steps.psd1 import Data
 from planner.documents.build_steps.repetition import Variable, for_each, per_item
 from planner.documents.build_steps.vm_data import PRIORITIES, memory_mib, vm_groups
@@ -85,8 +91,8 @@ def special_settings(plan: Plan, *, without: str = "") -> Iterator[str]:
             yield instruction.format("all VMs")
         elif names:
             yield instruction.format(vm_list(natural_sorted(names)))
-    if plan.live_migration.processor_compatibility:
-        yield "Enable processor compatibility for all VMs."
+    if plan.live_migration.processor_compatibility and is_2008r2(plan):  # It has no cmdlet.
+        yield f"Enable processor compatibility for each VM, unless it runs {NEW_GUESTS}."
     if vms_with_owners := [vm.name for vm in plan.vms if vm.owners and vm.highly_available]:
         yield f"Set the possible owners of {join_names(vms_with_owners, MAX_NAMES)}."
     if local_vms := [vm.name for vm in plan.vms if not vm.highly_available]:
@@ -201,7 +207,7 @@ def _new_vm(plan: Plan, group: Entry, var: Variable, image: Value) -> Iterator[s
         MemoryStartupBytes=var("memory", _memory(group["MemoryGB"])),
         VHDPath=Code("$disk") if disks else OMIT,
     )
-    yield _processor_command(plan, var("cpus", group["Processors"]))
+    yield _processor_command(plan, group, var)
     yield "Set-VMMemory -VMName $name -DynamicMemoryEnabled $false"
     if nics := entries(group["Nics"]):
         # A new VM comes with a default adapter, which makes way for the planned ones.
@@ -228,11 +234,14 @@ def _new_nic(nic: Entry, var: Variable) -> Iterator[str]:
         )
 
 
-def _processor_command(plan: Plan, count: Value) -> str:
-    set_count = command("Set-VMProcessor -VMName $name", Count=count)
+def _processor_command(plan: Plan, group: Entry, var: Variable) -> str:
+    set_count = command("Set-VMProcessor -VMName $name", Count=var("cpus", group["Processors"]))
     if not plan.live_migration.processor_compatibility:
         return set_count
-    return f"{set_count} {mode_parameters(is_dynamic=has_dynamic_mode(plan))}"
+    if has_dynamic_mode(plan):
+        return f"{set_count} {mode_parameters(is_dynamic=True)}"
+    is_enabled = Code("$false" if group.get("NoCompatibility") else "$true")
+    return command(set_count, CompatibilityForMigrationEnabled=var("compatible", is_enabled))
 
 
 def _optional_settings(plan: Plan, group: Entry) -> Iterator[Setting]:
@@ -283,9 +292,16 @@ def configure_commands(plan: Plan) -> Iterator[Commands]:
     if not is_2008r2(plan):
         switches = [hyper_v_switch_name(plan, switch.name) for switch in vm_switches(plan)]
         yield run(
-            _processor_command(plan, placeholder("vCPUs")),
+            "Set-VMProcessor -VMName $name -Count <vCPUs>",
             "Set-VMMemory -VMName $name -StartupBytes <GiB>GB -DynamicMemoryEnabled $false",
         )
+        if plan.live_migration.processor_compatibility:
+            yield run(
+                SELECT_EXEMPT,
+                "$vm = Get-VM -Name $name",
+                *enable_safe_mode(plan),
+                lead=f"Turn on processor compatibility mode. {EXEMPT_ADVICE}",
+            )
         if any(vm.dynamic_memory for vm in plan.vms):
             yield run(
                 "Set-VMMemory -VMName $name -DynamicMemoryEnabled $true -MinimumBytes <GiB>GB "

@@ -47,7 +47,7 @@ def step_of(plan, action):
     return next(step for step in steps(plan) if step.action == action)
 
 
-@pytest.mark.parametrize("guest", ["Windows Server 2025", "Windows 11", "Rocky Linux 9"])
+@pytest.mark.parametrize("guest", ["Windows Server 2025", "Windows 11", "Rocky Linux 9", "SLES 16"])
 def test_new_guests_get_the_mode_only_on_a_2025_cluster(guest):
     on_2022 = with_guests(guest, windows_server="2022")
 
@@ -66,9 +66,16 @@ def test_older_guest_that_the_nodes_would_refuse_still_gets_the_mode_first():
     assert len(keys) == len(set(keys))
 
 
+@pytest.mark.parametrize("guest", ["SLES 15 SP6", "openSUSE Leap 42.3", "Windows 10", "RHEL 8"])
+def test_older_guests_get_the_mode_on_their_host(guest):
+    assert restarts(with_guests(guest, windows_server="2022")) == ({"New", "Old"}, set())
+
+
+@pytest.mark.parametrize("even_waves", [True, None])
 @pytest.mark.parametrize(("version", "days"), [("2019", 8), ("2022", 0)])
-def test_typed_vms_restart_once_between_the_join_and_its_tests(version, days):
+def test_typed_vms_restart_once_between_the_join_and_its_tests(version, days, even_waves):
     plan = one_kept_host(hosts=[HOST | {"windows_server": version}])
+    plan = with_value(plan, "work/even_waves", even_waves)
     change = dated_tasks(plan, MARCH)
     wave = change.waves[-1]
     join, restart, tests = change.tasks[wave.number :]

@@ -36,10 +36,12 @@ function New-PlannedVM($Vm, [string] $Own, [string[]] $Files, $Present) {
     }
     $attached = @(Get-VMHardDiskDrive -VMName $Own | ForEach-Object { $_.Path })
     foreach ($file in @($Files | Where-Object { $attached -notcontains $_ })) { Add-VMHardDiskDrive -VMName $Own -Path $file -ControllerType SCSI }
-    $processor = @{ VMName = $Own; Count = $Vm.Processors; CompatibilityForMigrationEnabled = $plan.HyperV.Compatible }
+    # The newest guests might not start with the minimum processor feature set.
+    $isCompatible = $plan.HyperV.Compatible -and -not $Vm.NoCompatibility
+    $processor = @{ VMName = $Own; Count = $Vm.Processors; CompatibilityForMigrationEnabled = $isCompatible }
 #since 2025
     # Microsoft describes this parameter, but its reference does not list it: see Get-Help Set-VMProcessor.
-    if ($plan.HyperV.Compatible) { $processor.CompatibilityForMigrationMode = 'CommonClusterFeatureSet' }
+    if ($isCompatible) { $processor.CompatibilityForMigrationMode = 'CommonClusterFeatureSet' }
 #end
     Set-VMProcessor @processor
     if ($Vm.MaximumGB) { Set-VMMemory -VMName $Own -DynamicMemoryEnabled $true -MinimumBytes (Get-MemorySize $Vm.MinimumGB) -MaximumBytes (Get-MemorySize $Vm.MaximumGB) }
