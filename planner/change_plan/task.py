@@ -13,7 +13,7 @@ from planner.change_plan.kept_hosts.sides import Sides
 from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.optional_tests import OptionalTest
-from planner.change_plan.timetable import AS_SOON_AS_POSSIBLE, date_range
+from planner.change_plan.timetable import AS_SOON_AS_POSSIBLE, date_range, days_between
 from planner.change_plan.work import AddNode, Kind, Own, RetireCluster, VisitNode, Work
 from planner.core.formatting import and_list, pluralize
 from planner.core.plan import Plan
@@ -110,6 +110,13 @@ class Task:
     def stops_vms(self) -> bool:
         """Return whether any VM is known to stop."""
         return self.downtime in ("some", "all")
+
+    @property
+    def outage_days(self) -> list[datetime.date]:
+        """Return the days on which VMs may stop, as far as the task has dates."""
+        if self.downtime == "none" or not (self.starts_on and self.ends_on):
+            return []
+        return days_between(self.starts_on, self.ends_on)
 
     @property
     def sides_after(self) -> Sides | None:

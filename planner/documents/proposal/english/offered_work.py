@@ -90,7 +90,14 @@ def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
         exclusions=tuple(work_exclusions(proposal, key, work.issues)),
         omitted_tests=tuple("".join(paragraph.text) for paragraph in omissions),
         support_gaps=tuple(describe_support_gap(proposal, gap) for gap in gaps),
+        outage_days=_outage_days([task for change in changes for task in change.tasks]),
     )
+
+
+def _outage_days(tasks: list[Task]) -> tuple[str, ...] | None:
+    if not any(task.starts_on for task in tasks):
+        return None
+    return tuple(sorted({day.isoformat() for task in tasks for day in task.outage_days}))
 
 
 def _duties_in_tasks(change: ChangePlan) -> Iterator[str]:
