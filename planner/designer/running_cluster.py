@@ -18,7 +18,9 @@ from planner.designer.edit import HARDWARE_BY_SIZE_FIELD, Edit
 
 DEVICES = ("nodes/*", "switches/*", "storage/arrays/*")
 OWNED_FIELDS = tuple(f"{devices}/owned" for devices in DEVICES)
-OWNERSHIP_ANSWERS = frozenset({"scenario", "owns_servers", "owns_storage", "owns_switches"})
+OWNERSHIP_ANSWERS = frozenset(
+    {"scenario", "owns_servers", "owns_storage", "owns_switches", "owns_storage_switches"}
+)
 
 
 def is_description(plan: Plan) -> bool:

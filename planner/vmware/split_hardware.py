@@ -14,6 +14,7 @@ from planner.core.plan import Plan
 from planner.designer.answering import answers_of, change_answers, first_design
 from planner.designer.host_nodes import ANY_NODE
 from planner.designer.questions.cards import NodeCards, cards_of
+from planner.designer.questions.kept_switches import switch_group
 from planner.designer.questions.question import AnswersError
 from planner.schema import Node
 
@@ -26,12 +27,10 @@ ARRAY_ANSWERS = (
     "standby",
     "single_subnet",
 )
-SWITCH_ANSWERS = (
-    "owns_switches",
+LAN_ANSWERS = ("owns_switches", "switches", "stacked", "switch_model", "switch_speed")
+STORAGE_SWITCH_ANSWERS = (
+    "owns_storage_switches",
     "switches",
-    "stacked",
-    "switch_model",
-    "switch_speed",
     "storage_switch_model",
     "storage_switch_speed",
 )
@@ -80,8 +79,10 @@ def _equipment_answers(whole: Plan, share: float) -> dict[str, Any]:
     answers = answers_of(whole)
     names = [*ARRAY_ANSWERS] if answers.owns_storage else []
     # The answers would also mark a switch that is still to be ordered as the client's.
-    if answers.owns_switches and all(switch.owned for switch in whole.switches):
-        names += SWITCH_ANSWERS
+    for for_storage, switch_answers in ((False, LAN_ANSWERS), (True, STORAGE_SWITCH_ANSWERS)):
+        switches = switch_group(whole, for_storage=for_storage)
+        if switches and all(switch.owned for switch in switches):
+            names += switch_answers
     values = {name: getattr(answers, name) for name in names if answers.is_entered(name)}
     if "usable_gib" in values:  # without any expansion that is still to be ordered
         values["usable_gib"] = existing_array(whole.storage.arrays[0]).usable_gib

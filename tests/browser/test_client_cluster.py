@@ -82,7 +82,7 @@ def test_client_cluster_is_entered_without_leaving_the_wizard(page, alice, team)
     page.get_by_label("already owns").check()
     go_to_step(page, "Networking")
     enter_ports(page)
-    page.get_by_label("Already owned").check()
+    page.get_by_label("LAN switches are already owned").check()
     update(page)
     first = page.get_by_role("list", name="Checks").get_by_role("listitem").first
     expect(first).to_contain_text("If LAN-A fails, the cluster stops")

@@ -30,7 +30,7 @@ def test_questions_appear_with_the_answers_that_they_depend_on(page, team, alice
     open_step(page, row, "networking")
     speeds = page.locator("[name$=switch_speed]:visible")
     expect(speeds).to_have_count(0)
-    page.get_by_label("Already owned").check()
+    page.get_by_label("LAN switches are already owned").check()
     expect(speeds).to_have_count(1)
     choose(page, "Switches per room", "Two, plus two")
     expect(speeds).to_have_count(2)

@@ -78,6 +78,7 @@ VALUES = {
     "route_gbps": (10, 100),
     "round_trip_ms": (0.5, 3),
     "owns_switches": YES_OR_NO,
+    "owns_storage_switches": YES_OR_NO,
     "layout": ("dedicated", "team"),
     "cluster_name": ("NW-CLUSTER",),
     "vlan": (77,),

@@ -100,6 +100,8 @@ def owned(texts: Sequence[str]) -> dict[str, bool]:
         if word != "and":
             hardware = _parse_choice(word, "owned", ("servers", "storage", "switches"))
             answers[f"owns_{hardware}"] = True
+    if "owns_switches" in answers:
+        answers["owns_storage_switches"] = True
     return answers
 
 

@@ -524,7 +524,10 @@ class Answers:
         key="round_trip",
         parse=texts.amount("round_trip", quantities.ROUND_TRIP, "round_trip_ms"),
     )
-    owns_switches: bool | None = _ownership_question("switches/*", turn=Turn.AFTER_DESIGN)
+    owns_switches: bool | None = kept_switches.ownership_question("owns_switches")
+    owns_storage_switches: bool | None = kept_switches.ownership_question(
+        "owns_storage_switches", for_storage=True
+    )
     switch_model: str | None = kept_switches.model_question("switch_model")
     switch_speed: float | None = kept_switches.speed_question("switch_speed")
     storage_switch_model: str | None = kept_switches.model_question(

@@ -1,4 +1,4 @@
-"""Reads and writes the model and the port speed of the switches that the client keeps."""
+"""Reads and writes which switches the client keeps, and their model and port speed."""
 
 from __future__ import annotations
 
@@ -7,10 +7,12 @@ from typing import TYPE_CHECKING, Any
 
 from planner.core import quantities
 from planner.core.added_parts import differs
+from planner.core.assumptions import is_assumed
 from planner.core.baseline import is_client_hardware
 from planner.core.grouping import common
-from planner.core.paths import Names, map_parts
+from planner.core.paths import Names, find_value, map_parts
 from planner.core.plan import Plan
+from planner.designer.assumptions import with_entered
 from planner.designer.questions.answer_texts import amount
 from planner.designer.questions.question import Turn, question
 from planner.designer.stages.switches import storage_switches, with_twins
@@ -33,6 +35,23 @@ def switch_group(plan: Plan, *, for_storage: bool) -> list[Switch]:
 def kept_switches(plan: Plan, *, for_storage: bool) -> list[Switch]:
     group = switch_group(plan, for_storage=for_storage)
     return [switch for switch in group if is_client_hardware(plan, switch)]
+
+
+def ownership_question(name: str, *, for_storage: bool = False) -> Any:
+    """Ask about the switches that the plan has at the time. Those added later are new."""
+
+    def places(plan: Plan) -> list[Names]:
+        group = switch_group(plan, for_storage=for_storage)
+        return [("switches", switch.name, "owned") for switch in group]
+
+    def read(plan: Plan) -> bool | None:
+        entered = (names for names in places(plan) if not is_assumed(plan, *names))
+        return any(find_value(plan, names) for names in entered) or None
+
+    def write(plan: Plan, answers: Answers) -> Plan:
+        return with_entered(plan, dict.fromkeys(places(plan), getattr(answers, name)))
+
+    return question(read=read, write=write, turn=Turn.AFTER_DESIGN, key="owned")
 
 
 def model_question(name: str, *, for_storage: bool = False) -> Any:

@@ -87,7 +87,10 @@ def _with_switch_count(
     used_names = [switch.name for cluster in (plan, *others) for switch in cluster.switches]
     for template in templates[len(switches) :]:
         name = free_name(template.name, used_names)
-        switches.append(replace(template, name=name, owned=is_owned or None))
+        is_beside_lan = template.uplink_cables == 0 and not plan.is_existing
+        switches.append(
+            replace(template, name=name, owned=(is_owned and not is_beside_lan) or None)
+        )
 
     other_switches = [switch for switch in plan.switches if switch not in old_switches]
     ethernet_first = switches + other_switches if kind == "ethernet" else other_switches + switches

@@ -38,7 +38,12 @@ from planner.web.wizard.row_table import Values
 from planner.web.wizard.server_cards import ServerCards
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.suggested_choice import SuggestedChoice
-from planner.web.wizard.switch_facts import NEW_MODEL_FIELDS, SWITCH_FIELDS, SwitchFacts
+from planner.web.wizard.switch_facts import (
+    NEW_MODEL_FIELDS,
+    OWNED_FIELDS,
+    SWITCH_FIELDS,
+    SwitchFacts,
+)
 from planner.web.wizard.traffic_table import TrafficTable
 
 SWITCHES = {1: "One", 2: "Two", 4: "Two, plus two for storage"}
@@ -91,9 +96,6 @@ class NetworkingForm(StepForm):
         is_guess = "switches" in guessed_topics(self.plan)
         # A guess about the client's switches is not preselected, so that the user has to answer.
         self.ask("switches", field, None if is_guess else stored_count)
-        self.ask_if_owned(
-            "owns_switches", "Already owned", self.plan.switches, self.answers.owns_switches
-        )
 
     def _teamings(self) -> Iterator[Option]:
         version = self.version
@@ -117,7 +119,7 @@ class NetworkingForm(StepForm):
             *(server.layout() for server in self.server_cards),
             ordered_cards if kept_hosts(self.plan) else None,
             Live("ports", Include("wizard/_ports.html", "ports", table=self.traffic)),
-            side_by_side(choice("switches"), self.optional_checkbox("owns_switches")),
+            side_by_side(choice("switches")),
             self.switch_facts.layout(),
             self.routes.layout(),
             MoreOptions(
@@ -131,7 +133,12 @@ class NetworkingForm(StepForm):
         )
 
     def is_asked(self, name: str) -> bool:
-        if name in (*SWITCH_FIELDS, *NEW_MODEL_FIELDS.values(), "storage_switch_origin"):
+        if name in (
+            *SWITCH_FIELDS,
+            *NEW_MODEL_FIELDS.values(),
+            *OWNED_FIELDS.values(),
+            "storage_switch_origin",
+        ):
             return self.switch_facts.is_asked(name)
         if name == "stacked":
             return bool(self.data["switches"] != "1")
@@ -172,10 +179,10 @@ class NetworkingForm(StepForm):
             changes["node_cards"] = tuple(
                 answer for server in self.server_cards for answer in server.answers
             )
-        if self.is_changed("owns_switches"):
-            changes["owns_switches"] = self.value("owns_switches") or None
         # Saying that the switches are owned or stacked also confirms their preselected number.
-        if self.is_changed("switches", "owns_switches", "stacked") and self.value("switches"):
+        if self.is_changed("switches", *OWNED_FIELDS.values(), "stacked") and self.value(
+            "switches"
+        ):
             changes["switches"] = int(self.value("switches"))
         return answers.given(**changes, **self.switch_facts.changes(), **self.routes.changes())
 

@@ -22,6 +22,7 @@ LAN_FIELDS = ("switch_model", "switch_speed")
 STORAGE_FIELDS = ("storage_switch_model", "storage_switch_speed")
 SWITCH_FIELDS = (*LAN_FIELDS, *STORAGE_FIELDS)
 NEW_MODEL_FIELDS = {LAN_FIELDS: "new_switch_model", STORAGE_FIELDS: "new_storage_switch_model"}
+OWNED_FIELDS = {LAN_FIELDS: "owns_switches", STORAGE_FIELDS: "owns_storage_switches"}
 
 
 def _new_switches(plan: Plan, *, for_storage: bool) -> list[Switch]:
@@ -35,8 +36,10 @@ class SwitchFacts:
     def __init__(self, form: StepForm) -> None:
         self.form = form
         self.has_fabrics = bool(switch_names(form.plan, "fibre_channel"))
+        self._ask_if_owned(LAN_FIELDS, "LAN")
         self._ask(LAN_FIELDS, "Switch model", "Server port speed")
         kind = "Fibre Channel" if self.has_fabrics else "Storage"
+        self._ask_if_owned(STORAGE_FIELDS, kind)
         self._ask(STORAGE_FIELDS, f"{kind} switch model", f"{kind} port speed")
         self.origins = {
             LAN_FIELDS: self._ask_for_origin("switch_origin", "LAN", for_storage=False),
@@ -44,6 +47,12 @@ class SwitchFacts:
         }
         self._ask_for_new_model(LAN_FIELDS, "LAN")
         self._ask_for_new_model(STORAGE_FIELDS, kind if self.has_fabrics else "storage")
+
+    def _ask_if_owned(self, names: tuple[str, str], kind: str) -> None:
+        form, name = self.form, OWNED_FIELDS[names]
+        switches = switch_group(form.plan, for_storage=names == STORAGE_FIELDS)
+        label = f"{kind} switches are already owned"
+        form.ask_if_owned(name, label, switches, getattr(form.answers, name))
 
     def _ask_for_new_model(self, names: tuple[str, str], kind: str) -> None:
         switches = _new_switches(self.form.plan, for_storage=names == STORAGE_FIELDS)
@@ -78,22 +87,27 @@ class SwitchFacts:
         for names, condition in ((LAN_FIELDS, ""), (STORAGE_FIELDS, storage_condition)):
             asked_names = [name for name in names if name in self.form.fields]
             facts = side_by_side(*asked_names, only="if-kept") if asked_names else None
-            parts = [self.origins[names].layout(), facts]
+            parts = [
+                self.form.optional_checkbox(OWNED_FIELDS[names]),
+                self.origins[names].layout(),
+                facts,
+            ]
             if NEW_MODEL_FIELDS[names] in self.form.fields:
                 parts.append(side_by_side(NEW_MODEL_FIELDS[names], only="if-new"))
-            rows.append(Div(stacked(*parts), css_class=condition))
+            rows.append(Div(stacked(*parts), css_class=f"switch-group {condition}".strip()))
         return Div(*rows, css_class="switch-facts")
 
     def is_asked(self, name: str) -> bool:
-        is_owned = self.form.data.get("owns_switches")
-        if is_owned is not None and bool(is_owned) == (name in NEW_MODEL_FIELDS.values()):
-            return False
         for names, origin in self.origins.items():
-            if name in names and self.form.data.get(origin.name) == NEW:
+            is_owned = self.form.data.get(OWNED_FIELDS[names])
+            state = self.form.data.get(origin.name)
+            if is_owned is not None:
+                state = KEPT if is_owned else NEW
+            if name in names and state == NEW:
                 return False
-            if name == NEW_MODEL_FIELDS[names] and self.form.data.get(origin.name) == KEPT:
+            if name == NEW_MODEL_FIELDS[names] and state == KEPT:
                 return False
-        is_for_lan = name in (*LAN_FIELDS, NEW_MODEL_FIELDS[LAN_FIELDS])
+        is_for_lan = name in (*LAN_FIELDS, NEW_MODEL_FIELDS[LAN_FIELDS], OWNED_FIELDS[LAN_FIELDS])
         return is_for_lan or self.has_fabrics or self.form.data["switches"] == "4"
 
     def with_new_models(self, plan: Plan) -> Plan:
@@ -110,6 +124,10 @@ class SwitchFacts:
 
     def changes(self) -> dict[str, Any]:
         form = self.form
-        if form.is_changed("owns_switches") and not form.value("owns_switches"):
-            return dict.fromkeys(SWITCH_FIELDS)  # The old model must not end up on the order list.
-        return {name: form.value(name) for name in SWITCH_FIELDS if form.is_changed(name)}
+        changes = {name: form.value(name) for name in SWITCH_FIELDS if form.is_changed(name)}
+        for names, name in OWNED_FIELDS.items():
+            if form.is_changed(name):
+                changes[name] = form.value(name) or None
+                if not changes[name]:  # The old model must not end up on the order list.
+                    changes |= dict.fromkeys(names)
+        return changes

@@ -33,6 +33,7 @@ NETWORKING = {
     "teaming": ["set", "lbfo", "lacp", "vendor"],
     "stacked": ["", "on"],
     "owns_switches": ["", "on"],
+    "owns_storage_switches": ["", "on"],
 }
 # The designer chooses these values, so no answer can be to blame for a finding about them.
 OWN_FAULTS = (

@@ -7,6 +7,7 @@ from planner.core.baseline import start_change
 from planner.core.guessed_hardware import GUESSED_VOLUMES
 from planner.core.vms import disks_by_volume
 from planner.designer.planned_changes import replace_array
+from planner.offers.purchases import purchases
 from planner.services.plans.today import create_project
 from planner.web.wizard.former_fields import translate_former_fields
 from planner.web.wizard.networking import NetworkingForm
@@ -159,6 +160,33 @@ def test_switch_answers_come_and_go_with_the_ownership(web, row):
 
     open_step(web, row, "networking").apply(owns_switches="")
     assert described() == {(None, None)}
+
+
+@pytest.mark.parametrize("answers", [{"storage": "Fibre Channel"}, {"switches": 4}])
+def test_lan_and_storage_switches_have_their_own_owners(web, store, answers):
+    row = store(quick_start(answers))
+
+    def owned():
+        return [bool(switch.owned) for switch in now(row).switches]
+
+    open_step(web, row, "networking").apply(owns_switches="on")
+    assert owned() == [True, True, False, False]
+    open_step(web, row, "networking").apply(new_storage_switch_model="G620")
+    assert [line.quantity for line in purchases(now(row)) if "G620" in line.item] == [2]
+
+    page = open_step(web, row, "networking")
+    page.apply(owns_switches="", owns_storage_switches="on", storage_switch_model="300")
+    assert owned() == [False, False, True, True]
+    assert [switch.model for switch in now(row).switches] == [None, None, "300", "300"]
+    assert all(switch.owned for switch in quick_start(answers | {"owned": ["switches"]}).switches)
+
+
+def test_storage_switches_that_are_added_beside_an_owned_lan_are_new(web, store):
+    row = store(quick_start({"owned": ["switches"]}))
+
+    open_step(web, row, "networking").apply(switches="4")
+
+    assert [bool(switch.owned) for switch in now(row).switches] == [True, True, False, False]
 
 
 def test_single_internet_line_is_saved(web, store):
