@@ -7,7 +7,7 @@ from planner.core.formatting import and_list
 from planner.core.units import conversion_factor
 from planner.importers.column_headers import plain_header, read_headers, split_words
 from planner.importers.import_report import column_name
-from planner.importers.vms.column_meanings import SIZE_KEYS, SIZES
+from planner.importers.vms.column_meanings import SIZE_KEYS, SIZES, TOGETHER
 from planner.importers.vms.list_layout import ListLayout
 
 PROCESSORS = re.compile(
@@ -27,8 +27,11 @@ NOT_ALLOCATED = re.compile(
     r"|version|model|days|cost|price|frei\w*|libre)\b"
     r"|percent|utili[sz]|reserv|belegt|genutzt|verwendet|auslastung|mem.*max|max.*(?:mem|ram)"
 )
+PART_OF_DISKS = re.compile(r"\b(?:current|actual|remaining|file ?size|on disk)\b")
 COUNT_OR_CLASS = re.compile(r"#|\b(?:count|number|num|no|tier|class|anzahl|nombre)\b")
 AMOUNT = re.compile(r"(?:[a-z]:|~)? ?[0-9][0-9.,'\u2019\s;+/x]*(?P<unit>[^\W\d]*)", re.IGNORECASE)
+MEMORY = re.compile(r"\b(?:v?ram|mem|memory)\b")
+MAX_FILE_OVERHEAD = 1.05  # A full disk's file is a little larger than the disk.
 UNIT_FACTORS = [1024.0**power for power in range(-3, 4)]
 
 
@@ -74,6 +77,8 @@ def _is_accounted_for(layout: ListLayout, index: int) -> bool:
     """Return whether the user ignored a column, or a column that was read includes its values."""
     if index in layout.assigned:
         return True
+    if _is_part_of_disks(layout, index):
+        return True
     text = layout.headers[index].text
     used_indexes = [place for size_key in SIZE_KEYS for place in layout.places[size_key]]
     used_names = {plain_header(layout.headers[place].text) for place in used_indexes}
@@ -86,6 +91,21 @@ def _is_accounted_for(layout: ListLayout, index: int) -> bool:
     if key == SIZES and text in layout.note_by_header:  # Its maximum size was read instead.
         return True
     return key in SIZE_KEYS and any(_repeats(layout, index, place) for place in layout.places[key])
+
+
+def _is_part_of_disks(layout: ListLayout, index: int) -> bool:
+    """Return whether a column says how full the disks are, and never exceeds their size."""
+    words = split_words(layout.headers[index].text).casefold()
+    if not PART_OF_DISKS.search(words) or PROCESSORS.search(words) or MEMORY.search(words):
+        return False
+    places = (index, *(layout.places[TOGETHER] or layout.places[SIZES]))
+    units = [conversion_factor(layout.headers[place].unit, "GiB") for place in places]
+    factors = [unit if all(units) and unit else 1 for unit in units]
+    for numbers in layout.numbers_by_row(*places):
+        part, *disks = (number * factor for number, factor in zip(numbers, factors, strict=True))
+        if part > MAX_FILE_OVERHEAD * sum(disks):
+            return False
+    return True
 
 
 def _repeats(layout: ListLayout, index: int, used_index: int) -> bool:
