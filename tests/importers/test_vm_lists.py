@@ -346,10 +346,10 @@ def test_used_space_excludes_the_swap_file_if_it_can_contain_one(power, used_mib
     assert vm.used_gib == used_gib
 
 
-def test_disk_size_without_vdisk_is_provisioned_space_minus_swap():
+def test_disk_size_without_vdisk_is_the_provisioned_space():
     found = read(
         f'{INFO}a,poweredOn,False,2,8192,2,"110,592",1\nb,poweredOff,False,2,8192,2,40960,2'
     )
 
-    assert disks(found) == [[100], [40]]
-    assert "exclude the swap files of running VMs" in found.notes[0]
+    assert disks(found) == [[108], [40]]
+    assert "snapshots and swap files" in found.notes[0]

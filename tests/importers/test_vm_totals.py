@@ -5,6 +5,7 @@ import pytest
 from planner.cli.vms import vm_lines, vms_json
 from planner.importers.vms.column_meanings import SIZES, AssignedColumn
 from tests.importers.test_vm_exports import read
+from tests.support.workbooks import workbook
 
 HEADERS = "Name,vCPUs,Memory (GB),OS Disk (GB)"
 THREE_DISKS = f"{HEADERS},Data (GB),Logs (GB)\nerp,4,16,90,700,30\nweb,2,8,60,,"
@@ -128,3 +129,61 @@ def test_sizes_do_not_depend_on_how_a_list_is_saved(
     inventory = read((title + text.replace(",", separator)).encode(encoding))
 
     assert (sizes(inventory), len(inventory.size_warnings)) == (expected, warnings)
+
+
+@pytest.mark.parametrize(
+    ("column", "is_reported"),
+    [
+        ("VHD Current Size GB=81", False),
+        ("VHDActualGB=120", False),
+        ("Remaining GB=39", False),
+        ("File size (GB)=81", False),
+        ("Actual size (GB)=400", True),
+        ("Actual size (MB)=4000", False),
+        ("Actual RAM (GB)=32", True),
+    ],
+)
+def test_column_about_the_disks_that_were_read_gets_no_warning(column, is_reported):
+    header, cell = column.split("=")
+
+    inventory = read(f"VM,vCPU,Memory GB,VHD Size GB,{header}\nerp,4,16,120,{cell}")
+
+    assert sizes(inventory) == [(4, 16, 120)]
+    assert bool(inventory.size_warnings) == is_reported
+
+
+def from_rvtools(guest_os, guest_mib):
+    info = ("VM", "Powerstate", "CPUs", "Memory", "Disks", "Provisioned MiB", "OS")
+    partitions = ("VM", "Disk", "Capacity MiB", "Free MiB")
+    sheets = {
+        "vInfo": [info, ("erp", "poweredOn", 4, 98304, 1, 102400, guest_os)],
+        "vPartition": [partitions, ("erp", "C:", 10240, 1), ("erp", "D:", guest_mib - 10240, 1)],
+    }
+    return read(workbook(sheets))
+
+
+def from_live_optics(guest_os, guest_mib):
+    return read(
+        "MOB ID,VM Name,IsRunning,VM OS,Virtual CPU,Provisioned Memory (MiB),"
+        "Guest VM Disk Capacity (MiB),Virtual Disk Size (MiB)\n"
+        f"vm-1,erp,TRUE,{guest_os},4,98304,{guest_mib},102400"
+    )
+
+
+@pytest.mark.parametrize("export", [from_rvtools, from_live_optics])
+@pytest.mark.parametrize(
+    ("guest_os", "guest_gib", "is_reported"),
+    [
+        ("Windows Server 2019", 111, True),
+        ("Windows Server 2019", 110, False),
+        ("RHEL 9", 900, False),
+    ],
+)
+def test_windows_guest_with_more_than_its_disks_gets_a_remark(
+    export, guest_os, guest_gib, is_reported
+):
+    (vm,) = export(guest_os, guest_gib * 1024).machines
+
+    assert vm.disk_gib == 100
+    has_both_sizes = [f"{guest_gib} GiB" in text and "100 GiB" in text for text in vm.remarks]
+    assert has_both_sizes == [True] * is_reported
