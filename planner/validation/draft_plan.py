@@ -14,7 +14,9 @@ from typing import TypeVar
 
 from planner import plan_json, sandbox
 from planner.core.formatting import join_names
+from planner.core.known_hardware.processors import find_processor
 from planner.core.labels import VERSION_WORDS
+from planner.core.ownership import as_today
 from planner.core.plan import VERSIONS, Plan
 from planner.importers.cluster_report.model_names import plain_model, plain_processor
 from planner.importers.cluster_report.nodes import DISK_BUSES, MEDIA, PROCESSORS
@@ -32,9 +34,8 @@ V = TypeVar("V")
 Subnet = ipaddress.IPv4Network | ipaddress.IPv6Network
 
 MISSING = (
-    "This plan is a draft because validation reports do not include VMs, processor cores, volume "
-    "sizes or the NICs bound to virtual switches. Import the VMs, and then answer the open "
-    "questions."
+    "This plan is a draft, because no VMs or volume sizes were read from the report. Import the "
+    "VMs, and then answer the open questions."
 )
 NO_NODES = (
     f"The file cannot be used to create a plan because it does not list the tested nodes. "
@@ -50,6 +51,7 @@ TOO_MANY_NODES = f"The report lists {{}} nodes, but a cluster can have no more t
 
 NETWORKS = "Validate Cluster Network Configuration"
 SWITCHES = "Validate Hyper-V Network Resource Pool And Virtual Switch Compatibility"
+SET_TEAMS = "Validate Switch Enabled Teaming Configurations"
 POOL_DISKS = "List All Disks for Storage Spaces Direct"
 
 ROLE_LABEL = "Network Role: "
@@ -74,6 +76,8 @@ VIRTUAL = re.compile(r"vEthernet \((.+)\)")
 NO_NIC = re.compile(r"Failover Cluster Virtual|Loopback|ISATAP|Teredo|6to4|IP-HTTPS|Remote NDIS")
 UNNAMED_SWITCH = "Virtual switch (not named in the report)"
 
+VIRTUAL_MACHINE = re.compile("virtual|vmware", re.IGNORECASE)  # It has only some of the cores.
+
 AMOUNT = re.compile(r"([0-9][0-9., ]{0,12}) ?([KMGT])(?:B|bit/s)")
 
 
@@ -86,7 +90,7 @@ def draft_as_json(data: bytes) -> bytes:
     """Parse a report file and return the draft plan as JSON. This runs in the subprocess."""
     report, sections = report_and_sections(data)
     document = _Draft(report, Tables(sections)).document()
-    plan = plan_json.part_from_document(Plan, document)
+    plan = as_today(plan_json.part_from_document(Plan, document))
     checked_plan = plan_json.loads(plan_json.dumps(plan))  # validated like an uploaded plan
     return plan_json.dumps(checked_plan).encode()
 
@@ -141,6 +145,7 @@ class _Draft:
         self.read_host()
         self.read_directory()
         self.read_adapters()
+        self.read_set_teams()
         self.read_networks()  # needs the adapters' names, VLANs and DNS servers
         self.read_storage()  # looks for an iSCSI network
         return self.plan
@@ -219,6 +224,9 @@ class _Draft:
             if (record.text("Service") or "").casefold() in PROCESSOR_DRIVERS:
                 processor = self.nodes[key].setdefault("processor", {})
                 processor["model"] = plain_processor(record.text("Caption"))
+                known = find_processor(processor["model"])
+                if known and not VIRTUAL_MACHINE.search(self.nodes[key].get("model") or ""):
+                    processor["cores_per_socket"] = known.cores
         for key, text in self.texts("List BIOS Information", "SMBios Version").items():
             self.nodes[key]["firmware"] = text
         for key, text in self.texts("List Memory Information", "Total Physical Memory").items():
@@ -296,6 +304,24 @@ class _Draft:
                 self.via[adapter_key] = self.team_of(adapter_key, name)
             else:
                 self.via[adapter_key] = self.add_nic(key, name, model, bindings.get(adapter_key))
+
+    def read_set_teams(self) -> None:
+        """Add the members of each virtual switch's team, which have no IP configuration."""
+        for key, record in _check_size(list(self.records(SET_TEAMS))):
+            name = one_line(record.above.removeprefix("Virtual Switch"))
+            members = (record.text("Network Adapters in Team") or "").split(", ")
+            if not (record.above.startswith("Virtual Switch") and name and all(members)):
+                continue
+            team = _get_or_create(self.plan["teams"], f"{name} team")
+            team["kind"] = "set"
+            switch = _get_or_create(self.plan["virtual_switches"], name)
+            switch |= {"via": team["name"], "type": "external"}
+            models = (record.text("Team Adapter Manufacturer and Model") or "").split(", ")
+            for index, member in enumerate(_check_size(members)):
+                nic = _get_or_create(self.nodes[key]["nics"], member)
+                nic["team"] = team["name"]
+                if len(models) == len(members):  # A model's name can contain a comma.
+                    nic["model"] = plain_model(models[index].rpartition(" - ")[2])
 
     def switch_of(self, adapter: str, node_switches: list[str]) -> str:
         """Return the name of the virtual switch behind the host virtual NIC ``adapter``.
@@ -426,19 +452,32 @@ class _Draft:
             storage["volumes"].append(volume)
 
     def read_drives(self) -> None:
-        kinds: dict[str, Counter[tuple[str | None, str | None, str | None]]] = {}
+        kinds: dict[str, Counter[tuple[str | None, str | None, str | None, float | None]]] = {}
         for key, record in self.records(POOL_DISKS):
             if not _is_local(record):
                 bus = DISK_BUSES.get((record.text("Bus Type") or "").casefold())
                 media = MEDIA.get((record.text("Media Type") or "").casefold())
-                kind = (record.text("Model"), bus if bus in ("nvme", "pmem") else media, bus)
+                size_gib = _parse_in_giga_units(record.text("Size"), 1024) or None
+                kind = (
+                    record.text("Model"),
+                    bus if bus in ("nvme", "pmem") else media,
+                    bus,
+                    size_gib,
+                )
                 kinds.setdefault(key, Counter())[kind] += 1
         for key, counts in kinds.items():
             drives = self.nodes[key]["drives"]
-            for (model, media, bus), count in _check_size(list(counts.items())):
+            for (model, media, bus, size_gib), count in _check_size(list(counts.items())):
                 name = free_name(model or "Drive", drives)
                 drives.append(
-                    {"name": name, "model": model, "media": media, "bus": bus, "count": count}
+                    {
+                        "name": name,
+                        "model": model,
+                        "media": media,
+                        "bus": bus,
+                        "size_gib": size_gib,
+                        "count": count,
+                    }
                 )
 
 

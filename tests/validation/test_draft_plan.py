@@ -112,6 +112,37 @@ def test_report_with_only_node_names_yields_valid_draft():
     assert plan_json.loads(plan_json.dumps(plan)) == plan
 
 
+@pytest.mark.parametrize(("model", "cores"), [("PowerEdge R650", 16), ("Virtual Machine", None)])
+def test_cores_of_a_physical_server_follow_from_its_processor(model, cores):
+    chip = table(("Service", "Caption"), ("intelppm", "Intel(R) Xeon(R) Silver 4314 CPU @ 2.40GHz"))
+    tests = {SYSTEM: by_node(items(System_Model=model), "")}
+
+    node = draft(List_Plug_and_Play_Devices=by_node(chip, ""), **tests).nodes[0]
+
+    assert node.processor.cores_per_socket == cores
+
+
+def test_team_members_and_drive_sizes_are_read():
+    team = "<div><b>Virtual Switch Uplink</b></div>" + table(
+        ("Item", "Result", "Value"),
+        ("Network Adapters in Team", "", "Port 1, Port 2"),
+        ("Team Adapter Manufacturer and Model", "Consistent", "Acme - X2, Acme - X3"),
+    )
+    drives = table(("Model", "Size"), ("A", "1.75 TB"), ("A", "1.75 TB"), ("A", "894 GB"))
+    tests = {draft_plan.POOL_DISKS: by_node(drives, drives)}
+
+    plan = draft(Validate_Switch_Enabled_Teaming_Configurations=by_node(team, team), **tests)
+
+    (switch,), (nic_team,) = plan.virtual_switches, plan.teams
+    assert (switch.name, switch.via, nic_team.kind) == ("Uplink", nic_team.name, "set")
+    for node in plan.nodes:
+        nics = [(nic.name, nic.model, nic.team) for nic in node.nics]
+        assert nics == [("Port 1", "X2", nic_team.name), ("Port 2", "X3", nic_team.name)]
+        assert [(drive.count, drive.size_gib) for drive in node.drives] == [(2, 1792), (1, 894)]
+        assert node.owned
+    assert plan.scenario is None
+
+
 def test_mhtml_report_yields_same_draft_as_html():
     headers = b"MIME-Version: 1.0\r\nContent-Type: text/html; charset=utf-8\r\n\r\n"
 
@@ -150,7 +181,7 @@ def test_draft_nodes_get_vendor_model_memory_and_processor():
         2,
         True,
     )
-    assert chip.cores_per_socket is None
+    assert chip.cores_per_socket == 16
     assert (second.vendor, second.processor.vendor, second.processor.x64) == (None, None, None)
     assert plan.host.time_zone is None  # the nodes disagree
 

@@ -77,8 +77,8 @@ class Tables:
                 if is_single_object:
                     records.append(Record(row.node, row.above))
             elif is_single_object:
-                if len(row.cells) == 2:
-                    records[-1].add(*row.cells)
+                if len(row.cells) == max(len(headers), 2):  # There may be a Result in between.
+                    records[-1].add(row.cells[0], row.cells[-1])
             else:
                 record = Record(row.node, row.above)
                 for name, value in zip(headers, row.cells, strict=False):

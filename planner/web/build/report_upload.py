@@ -1,7 +1,5 @@
 """The upload form of the Validation pages, which takes a validation report or a cluster report."""
 
-from codecs import BOM_UTF8, BOM_UTF16_LE
-from pathlib import PurePath
 from typing import Any
 
 from django import forms
@@ -12,17 +10,12 @@ from django.shortcuts import redirect
 from planner.importers.cluster_report import NotAClusterReportError, report as cluster_report
 from planner.services import validation
 from planner.services.cluster_reports import store_cluster_report
-from planner.validation.report_files import reader
-from planner.validation.report_files.reader import NotAReportError, report_from_file
+from planner.validation.report_files.reader import NotAReportError
+from planner.web.forms.report_files import REPORT_TYPES, is_json, read_validation_file
 from planner.web.forms.upload_form import UploadForm
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan
 
-ENDINGS = (".htm", ".html", ".mht", ".mhtml", ".xml")  # of a validation report
-WRONG_ENDING = (
-    "The report must be an .htm, .mht or .xml file created by Test-Cluster, or a .json file "
-    "created by Get-ClusterReport.ps1."
-)
 DUPLICATE = "This report has already been uploaded."
 REFUSALS = (
     NotAReportError,
@@ -40,7 +33,7 @@ class ReportForm(UploadForm):
             "the .json file created by Get-ClusterReport.ps1."
         ),
         allow_empty_file=True,
-        widget=forms.FileInput(attrs={"accept": ",".join((*ENDINGS, ".json"))}),
+        widget=forms.FileInput(attrs={"accept": REPORT_TYPES}),
         error_messages={"required": "Select a report to upload."},
     )
 
@@ -53,7 +46,7 @@ def take_report(request: PageRequest, opened: OpenedPlan) -> HttpResponse | Repo
     if not form.is_valid():
         return form
     file = form.cleaned_data["file"]
-    store = _store_cluster_report if _is_json(file) else _store_validation_report
+    store = _store_cluster_report if is_json(file) else _store_validation_report
     try:
         return store(request, opened, file)
     except REFUSALS as error:
@@ -61,24 +54,13 @@ def take_report(request: PageRequest, opened: OpenedPlan) -> HttpResponse | Repo
         return form
 
 
-def _is_json(file: Any) -> bool:
-    """Return whether a file is named like JSON or begins like it, in UTF-8 or UTF-16."""
-    start = file.read(64).lstrip(BOM_UTF8 + BOM_UTF16_LE + b"\x00 \t\r\n")
-    file.seek(0)
-    return bool(file.name.lower().endswith(".json") or start.startswith(b"{"))
-
-
 def _store_validation_report(request: PageRequest, opened: OpenedPlan, file: Any) -> HttpResponse:
-    if PurePath(file.name).suffix.lower() not in ENDINGS:
-        raise NotAReportError(WRONG_ENDING)
-    if (file.size or 0) > reader.MAX_BYTES:
-        raise NotAReportError(reader.TOO_LARGE)
-    data = file.read()
+    data, report = read_validation_file(file)
     stored, is_new = validation.store_validation_report(
         row=opened.row,
         data=data,
         file_name=file.name,
-        report=report_from_file(data),
+        report=report,
         by=request.user,
     )
     messages.success(request, "Report uploaded." if is_new else DUPLICATE)

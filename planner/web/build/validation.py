@@ -21,6 +21,7 @@ from planner.validation.report import (
     MessageLevel,
     ReportedOutcome,
     ValidationReport,
+    report_headline,
     report_summary,
 )
 from planner.validation.report_mismatches import CHANGED, ran_surely_before, report_mismatches
@@ -182,6 +183,7 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
         **plan_page_context(opened, opened.report),
         "form": form,
         "files": [(file, report_summary(file.counts)) for file in files],
+        "headline": report_headline(selected_file.counts) if selected_file else "",
         "summary": report_summary(selected_file.counts) if selected_file else "",
         "shown": selected_file,
         "results": results,
@@ -227,8 +229,8 @@ def _figures(groups: list[TestGroup], *, has_results: bool) -> list[tuple[str, s
 def _doubts(opened: OpenedPlan, file: ValidationFile, results: ValidationReport) -> tuple[str, ...]:
     """Return the reasons why an uploaded Test-Cluster report may not match the current plan."""
     row = opened.row
-    is_older = file.plan_version < row.version or ran_surely_before(results, row.changed_at)
+    has_later_edit = row.version > 1 and ran_surely_before(results, row.changed_at)
     reasons = list(report_mismatches(opened.plan, results))
-    if is_older:
+    if has_later_edit or file.plan_version < row.version:
         reasons.append(CHANGED)
     return tuple(reasons)

@@ -1,4 +1,4 @@
-"""Creates a plan that documents a running cluster, from an uploaded cluster report."""
+"""Creates a plan of the client's hardware from a cluster report or a Test-Cluster report."""
 
 from typing import Any
 
@@ -17,21 +17,33 @@ from planner.importers.cluster_report.report import MAX_BYTES, TOO_LARGE
 from planner.models import Team
 from planner.services.cluster_reports import store_cluster_report
 from planner.services.plans.today import create_project
+from planner.validation.report_files.reader import NotAReportError
+from planner.web.forms.report_files import REPORT_TYPES, is_json
 from planner.web.forms.team_choice import TeamChoice
 from planner.web.forms.upload_form import UploadForm
 from planner.web.http import PageRequest, file_headers
 from planner.web.plan_access import plan_page
+from planner.web.plans.validation_draft import (
+    RunningForm,
+    ValidationDraft,
+    read_copy,
+    read_draft,
+    start_from_draft,
+)
 
 
 class ClusterForm(UploadForm):
-    """Uploads a cluster report and selects the team for the new plan."""
+    """Uploads either kind of report and selects the team for the new plan.
+
+    ``draft`` is set if the file is a Test-Cluster report.
+    """
 
     file = forms.FileField(
-        label="Cluster report",
-        help_text="Upload the .json file created by Get-ClusterReport.ps1.",
+        label="Cluster report or Test-Cluster report",
+        help_text="Select the script's .json file, or the .htm file of a validation.",
         allow_empty_file=True,
-        widget=forms.FileInput(attrs={"accept": ".json,application/json"}),
-        error_messages={"required": "Select a cluster report to upload."},
+        widget=forms.FileInput(attrs={"accept": REPORT_TYPES}),
+        error_messages={"required": "Select a report to upload."},
     )
 
     def __init__(self, *args: Any, teams: QuerySet[Team], **kwargs: Any) -> None:
@@ -40,17 +52,21 @@ class ClusterForm(UploadForm):
         self.order_fields(["team", "file"])
 
     name = ""
+    draft: ValidationDraft | None = None
 
     def clean_file(self) -> bytes:
         """Return the file's contents after checking its size and format."""
         file: Any = self.cleaned_data["file"]
         try:
+            if not is_json(file):
+                self.draft = read_draft(file)
+                return self.draft.data
             if (file.size or 0) > MAX_BYTES:
                 raise NotAClusterReportError(TOO_LARGE)
             self.name = file.name
             data = bytes(file.read())
             check_size_and_format(data)
-        except NotAClusterReportError as error:
+        except (NotAClusterReportError, NotAReportError) as error:
             raise forms.ValidationError(str(error)) from None
         return data
 
@@ -58,6 +74,8 @@ class ClusterForm(UploadForm):
         """Return the reported cluster, or None if the form has errors."""
         if not self.is_valid():
             return None
+        if self.draft:
+            return self.draft.plan
         try:
             return plan_as_read(self.cleaned_data["file"])
         except RefusedReportError as error:
@@ -66,8 +84,10 @@ class ClusterForm(UploadForm):
 
 
 def start_from_report(request: PageRequest, form: ClusterForm, plan: Plan) -> HttpResponse:
-    """Store the plan and its report, and go on to the assessment."""
+    """Store the plan of a running cluster with its report, and go on to the assessment."""
     data, team = form.cleaned_data["file"], form.cleaned_data["team"]
+    if form.draft:
+        return start_from_draft(request, team, form.draft._replace(plan=plan), is_running=True)
     summary = "Imported from an existing cluster"
     row = create_project(team=team, plan=plan, by=request.user, summary=summary)
     store_cluster_report(row=row, data=data, file_name=form.name, by=request.user)
@@ -78,14 +98,28 @@ def start_from_report(request: PageRequest, form: ClusterForm, plan: Plan) -> Ht
 @plan_page
 @require_http_methods(["GET", "HEAD", "POST"])
 def from_cluster(request: PageRequest) -> HttpResponse:
-    """Create a plan from an uploaded cluster report, and store that as the plan's first report."""
+    """Create a plan from an uploaded report, and store that as the plan's first report."""
     teams = Team.objects.editable_by(request.user).order_by("name")
-    form_args = (request.POST, request.FILES) if request.method == "POST" else ()
+    files = read_copy(request.POST) if "copy" in request.POST else request.FILES
+    form_args = (request.POST, files) if request.method == "POST" else ()
     form = ClusterForm(*form_args, teams=teams)
-    if plan := form.read_plan():
+    plan = form.read_plan()
+    if form.draft and plan:
+        return _ask_if_running(request, form.cleaned_data["team"], form.draft)
+    if plan:
         return start_from_report(request, form, plan)
     context = {"form": form, "can_create": teams.exists(), "script": report_script()}
     return render(request, "plans/from_cluster.html", context)
+
+
+def _ask_if_running(request: PageRequest, team: Team, draft: ValidationDraft) -> HttpResponse:
+    """Create the plan once this is answered. Servers are often validated before clustering."""
+    form = RunningForm(request.POST if "copy" in request.POST else None, draft=draft)
+    if form.is_valid():
+        is_running = form.cleaned_data["is_running"] == "yes"
+        return start_from_draft(request, team, draft, is_running=is_running)
+    context = {"form": form, "team": team, "draft": draft}
+    return render(request, "plans/from_validation_report.html", context)
 
 
 @require_safe

@@ -112,7 +112,7 @@ def test_uploaded_validation_report_is_compared_with_predicted_results(sign_in, 
     page = upload(sign_in(alice), row, DATA)
 
     assert "Report uploaded." in page.text
-    assert "No results are worse than expected" in page.text
+    assert "No test failed or reported a warning" in page.text
     assert "54 tests: 10 not applicable, 44 passed." in page.text
     assert "The report is for different nodes" not in page.text
     found = titles(page)
