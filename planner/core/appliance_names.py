@@ -19,16 +19,23 @@ def may_be_appliance(name: str, guest_os: str | None) -> bool:
     return has_appliance_name(name) or _is_photon(guest_os)
 
 
+def may_be_vcenter(name: str, guest_os: str | None) -> bool:
+    return bool(VCENTER.fullmatch(name) or (VCENTER.search(name) and _is_photon(guest_os)))
+
+
 def has_appliance_name(name: str) -> bool:
     """Accept SAP-SRM01 and PRODVCSA01, but not DNSX01."""
-    return _has_product_word(name) or bool(VCENTER.search(name) and not BACKUP.search(name))
+    match = _product_in(name)
+    return bool(match and VCENTER.match(match[0])) or _has_product_word(name)
 
 
 def _has_product_word(name: str) -> bool:
-    match = VMWARE_OWN.search(name)
-    if not match or BACKUP.search(name):
-        return False
-    return not name[: match.start()][-1:].isalpha()
+    match = _product_in(name)
+    return match is not None and not name[: match.start()][-1:].isalpha()
+
+
+def _product_in(name: str) -> re.Match[str] | None:
+    return None if BACKUP.search(name) else VMWARE_OWN.search(name)
 
 
 def _is_photon(guest_os: str | None) -> bool:

@@ -13,9 +13,9 @@ from planner.designer.answering import answers_of, change_answers
 from planner.designer.design import design
 from planner.designer.stages.vms import vm_row
 from planner.documents.open_questions import APPLIANCES, open_questions
-from planner.importers.vms.inventory import Inventory
+from planner.importers.vms.inventory import PLAIN_LIST, Inventory
 from planner.rules import check
-from planner.schema import Application
+from planner.schema import Application, VmSource
 from planner.sizing.counted_vms import count_vms
 from planner.vm_moves.appliances import with_confirmed, with_migrated, with_retired
 from planner.vm_moves.choices import choices_of
@@ -93,6 +93,7 @@ def test_vcenter_in_a_plan_file_is_in_no_wave(route):
         ("VC01", PHOTON, False, True),
         ("vSphere-Backup", PHOTON, False, True),
         ("DNSX02", WINDOWS, False, False),
+        ("DNSX-vcsa", WINDOWS, False, False),
     ],
 )
 def test_vm_is_retired_only_with_evidence(route, name, guest_os, is_retired, is_asked):
@@ -117,7 +118,27 @@ def test_vm_with_an_appliances_name_gets_its_own_wave_before_the_backup_server(r
 
     assert [wave.vms for wave in waves(plan)[-2:]] == [("SAP-SRM01",), ("VEEAM01",)]
     assert contents(before).items() < contents(plan).items()
-    assert wave_with(with_migrated(plan, "SAP-SRM01"), "Web-3").vms.count("SAP-SRM01") == 1
+    assert contents(with_confirmed(plan, ["SAP-SRM01"])) == contents(plan)
+
+
+@pytest.mark.parametrize(("traits", "is_together"), [((), False), (("shared_disk",), True)])
+def test_possible_appliance_stays_only_with_the_vms_that_share_its_disk(traits, is_together):
+    source = VmSource(together=("Rule",), traits=traits)
+    tied = tuple(replace(row(name, WINDOWS), source=source) for name in ("PSC-01", "SQL01"))
+    plan = to_new_servers(WORKLOAD)
+
+    wave = wave_with(replace(plan, vms=plan.vms + tied), "PSC-01")
+
+    assert ("SQL01" in wave.vms) == is_together
+
+
+@pytest.mark.parametrize(("guest_os", "count"), [(PHOTON, 1), (WINDOWS, 0)])
+def test_probable_vcenter_that_is_converted_gets_a_warning(guest_os, count):
+    assert len(warnings(with_vm(to_new_servers(WORKLOAD), "PRODVCSA01", guest_os))) == count
+
+
+def test_list_of_unknown_origin_is_sized_whole_like_its_plan():
+    assert count_vms(Inventory(PLAIN_LIST, (entered_row(VCENTER),))).vmware_own == ("VCSA",)
 
 
 def test_stored_retirement_without_evidence_is_questioned_until_somebody_decides():

@@ -152,6 +152,12 @@ def test_column_about_the_disks_that_were_read_gets_no_warning(column, is_report
     assert bool(inventory.size_warnings) == is_reported
 
 
+def test_actual_size_of_a_vm_with_a_blank_disk_is_compared_too():
+    headers = "Name,vCPUs,Memory (GiB),Disk 1 (GiB),Disk 2 (GiB),Actual size (GiB)"
+
+    assert read(f"{headers}\nA,2,8,100,,900\nB,2,8,100,20,50").size_warnings
+
+
 def from_rvtools(guest_os, guest_mib):
     info = ("VM", "Powerstate", "CPUs", "Memory", "Disks", "Provisioned MiB", "OS")
     partitions = ("VM", "Disk", "Capacity MiB", "Free MiB")

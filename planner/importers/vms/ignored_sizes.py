@@ -3,9 +3,11 @@
 import math
 import re
 
+from planner.core.amounts import possible_values
 from planner.core.formatting import and_list
 from planner.core.units import conversion_factor
 from planner.importers.column_headers import plain_header, read_headers, split_words
+from planner.importers.columns import amount_at
 from planner.importers.import_report import column_name
 from planner.importers.vms.column_meanings import SIZE_KEYS, SIZES, TOGETHER
 from planner.importers.vms.list_layout import ListLayout
@@ -101,7 +103,8 @@ def _is_part_of_disks(layout: ListLayout, index: int) -> bool:
     places = (index, *(layout.places[TOGETHER] or layout.places[SIZES]))
     units = [conversion_factor(layout.headers[place].unit, "GiB") for place in places]
     factors = [unit if all(units) and unit else 1 for unit in units]
-    for numbers in layout.numbers_by_row(*places):
+    for row in layout.rows:
+        numbers = (min(possible_values(amount_at(row, place)), default=0) for place in places)
         part, *disks = (number * factor for number, factor in zip(numbers, factors, strict=True))
         if part > MAX_FILE_OVERHEAD * sum(disks):
             return False

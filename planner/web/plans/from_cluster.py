@@ -40,7 +40,7 @@ class ClusterForm(UploadForm):
 
     file = forms.FileField(
         label="Cluster report or Test-Cluster report",
-        help_text="Select the script's .json file, or the .htm file of a validation.",
+        help_text="Select the script's .json file, or the .htm file that Test-Cluster created.",
         allow_empty_file=True,
         widget=forms.FileInput(attrs={"accept": REPORT_TYPES}),
         error_messages={"required": "Select a report to upload."},

@@ -266,14 +266,14 @@ def test_vm_list_uploaded_as_plan_is_recognized_and_rejected(web, team):
 
 
 def test_former_upload_of_a_validation_report_still_creates_a_draft(web, team):
-    made = upload(web, team, VALIDATION_REPORT.read_bytes(), "Validation Report.htm")
+    made = upload(web, team, VALIDATION_REPORT.read_bytes(), "Report.txt")
 
     row = PlanRow.objects.get()
     assert row.title == (
         "Compute1, Compute2 and 2 more: draft from validation report dated 2017-11-19"
     )
     assert [node.name for node in snapshot(row).nodes] == [f"Compute{n}" for n in range(1, 5)]
-    assert row.validation_files.count() == 1
+    assert row.validation_files.get().file_name == "Report.txt.htm"
     assert MISSING in web.get(made.url).text
 
 
