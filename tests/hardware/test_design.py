@@ -97,12 +97,12 @@ def asks_for_sockets(plan):
     return "processor/sockets" in {finding.missing for finding in check(plan).findings}
 
 
-def test_unknown_server_leaves_the_number_of_its_named_processors_open():
+def test_unknown_server_gets_suggested_sockets_and_a_question():
     plan, warnings = designed(server="Fabrikam F100, EPYC 9254")
     grown = edited(plan, "vms/*/vcpus", 8)
     answered = edited(plan, "nodes/*/processor/sockets", 1)
 
-    assert size(plan) == size(grown) == (None, 24)
+    assert (size(plan), size(grown)) == ((1, 24), (2, 24))
     assert len(warnings) == 1
     assert asks_for_sockets(plan)
     assert plan.edition == quick_start({}).edition
@@ -118,7 +118,7 @@ def test_sockets_follow_each_change_of_the_server():
         plan = edited(plan, "nodes/*/model", model)
         sockets.append((size(plan)[0], plan.nodes[0].numa_nodes))
 
-    assert sockets == [(count, count) for count in (None, 2, None, 1, None, 2)]
+    assert sockets == [(count, count) for count in (2, 2, 2, 1, 2, 2)]
 
 
 def test_stored_plan_keeps_its_assumed_sockets_but_asks_about_them():
