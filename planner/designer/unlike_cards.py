@@ -69,7 +69,7 @@ def with_own_nics(plan: Plan, twin: Node, nics: Sequence[Nic]) -> Node:
     """Give a node of a ``with_first_cards`` draft its real NICs, or raise ``AnswersError``."""
     groups = sorted(port_groups(plan, twin), key=_importance)
     has_same_cards = card_signature(twin) == card_signature(replace(twin, nics=tuple(nics)))
-    if has_same_cards or _buys_same_ports(plan, twin, nics):
+    if has_same_cards or _has_same_ports(plan, twin, nics):
         model_by_nic = {nic.name: nic for nic in twin.nics}
     else:
         model_by_nic = _match_ports(plan, twin, groups, nics)
@@ -85,11 +85,15 @@ def with_own_nics(plan: Plan, twin: Node, nics: Sequence[Nic]) -> Node:
     return replace(twin, nics=connected_nics, interfaces=tuple(interfaces))
 
 
-def _buys_same_ports(plan: Plan, twin: Node, nics: Sequence[Nic]) -> bool:
-    """Return whether a kept host gets the first node's ports, which leaves its own unused."""
-    ordered = {nic.name: nic_kind(nic) for nic in nics if nic.owned is False}
-    is_kept = twin.name in kept_node_names(plan)
-    return is_kept and ordered == {nic.name: nic_kind(nic) for nic in twin.nics}
+def _has_same_ports(plan: Plan, twin: Node, nics: Sequence[Nic]) -> bool:
+    """Return whether a kept host has the first node's ports by name, type and grouping."""
+    own = {nic.name: nic for nic in nics}
+    if twin.name not in kept_node_names(plan):
+        return False
+    if not all(nic.name in own and nic_kind(own[nic.name]) == nic_kind(nic) for nic in twin.nics):
+        return False
+    own_cards = by_key((nic.card, own[nic.name].card) for nic in twin.nics)
+    return all(len(set(names)) == 1 for names in own_cards.values())
 
 
 def _importance(group: PortGroup) -> tuple[bool, ...]:

@@ -9,8 +9,7 @@ The answer ``cards`` is about the first node and those like it, and ``node_cards
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from itertools import product
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -27,6 +26,7 @@ from planner.designer.assumptions import assume_changes, assume_values, with_ent
 from planner.designer.nic_cards import Rdma, card_model, nic_kind, usual_nics
 from planner.designer.questions.certification import with_model
 from planner.designer.unlike_cards import min_port_count, unlike_nodes
+from planner.rules.checks.network.bandwidth import FAST_GBPS
 from planner.schema import Nic, Node
 
 if TYPE_CHECKING:
@@ -226,6 +226,7 @@ def with_cards(plan: Plan, answers: Answers) -> Plan:
 
 
 def with_node_cards(plan: Plan, answers: Answers) -> Plan:
+    plan = _with_speed_of_hosts(plan, _cards_by_node(plan, answers))
     for name, own_cards in _cards_by_node(plan, answers).items():
         node = plan.node_by_name[name.casefold()]
         rows = tuple(_with_usual_ports(card, plan) for card in own_cards)
@@ -239,37 +240,76 @@ def with_node_cards(plan: Plan, answers: Answers) -> Plan:
     return plan
 
 
-def _with_own_cards(plan: Plan, node: Node, own_rows: Sequence[Card]) -> Plan:
-    """Give a node its cards. For a kept host with too few ports, order the types it lacks."""
-    is_kept = node.name in kept_node_names(plan)
-    if not is_kept or sum(card.ports for card in own_rows) >= min_port_count(plan):
-        own_ports = card_ports(replace(plan, nodes=(node,)), own_rows)
-        return _with_cards_in(plan, [node], own_rows, own_ports)
+def _has_suggested_cards(plan: Plan) -> bool:
+    is_new = not plan.nodes[0].owned
+    return is_new and all("speed_gbps" in card.assumed for card in cards(plan))
 
-    # The new ports are named like the first node's, because they carry the same traffic.
+
+def _with_speed_of_hosts(plan: Plan, own_cards: Mapping[str, Sequence[Card]]) -> Plan:
+    """Slow the suggested cards down to those of the kept hosts, before the two are matched."""
+    speeds = [
+        max((card.speed_gbps for card in rows), default=0)
+        for name, rows in own_cards.items()
+        if name in kept_node_names(plan)
+    ]
+    speed_gbps = min((speed for speed in speeds if speed >= FAST_GBPS), default=None)
+    if speed_gbps is None or not _has_suggested_cards(plan):
+        return plan
+    rows = [card._replace(speed_gbps=min(card.speed_gbps, speed_gbps)) for card in cards(plan)]
+    return _with_cards_in(plan, _nodes_like_first(plan), rows, card_ports(plan, cards(plan)))
+
+
+def _with_own_cards(plan: Plan, node: Node, own_rows: Sequence[Card]) -> Plan:
+    """Give a node its cards. A kept host's ports are named like those of the first node.
+
+    The cards that it lacks are ordered, unless it has enough ports to serve beside entered cards.
+    """
     rows = list(cards(plan))
-    lacking = Counter(nic.speed_gbps for nic in plan.nodes[0].nics)
-    for card in own_rows:
-        lacking[card.speed_gbps] -= card.ports
-    ports, free_names = [], []
-    for port in card_ports(plan, rows):
-        if lacking[rows[port.row].speed_gbps] > 0:
-            ports.append(port)
-        else:
-            free_names.append(port.name)
-    purchases: dict[Names, bool] = {
-        ("nodes", node.name, "nics", port.name, "owned"): False for port in ports
-    }
+    first_ports = card_ports(plan, rows)
+    own_ports = _stand_ins(rows, first_ports, own_rows)
+    ordered = [port for port in first_ports if port.name not in own_ports]
+    has_enough = sum(card.ports for card in own_rows) >= min_port_count(plan)
+    keeps_own_layout = ordered and has_enough and not _has_suggested_cards(plan)
+    if node.name not in kept_node_names(plan) or keeps_own_layout:
+        ports = card_ports(replace(plan, nodes=(node,)), own_rows)
+        return _with_cards_in(plan, [node], own_rows, ports)
+
+    ports = [own_ports.get(port.name, port) for port in first_ports]
     for row, card in enumerate(rows):
         if any(own.name.casefold() == card.name.casefold() for own in own_rows):
             rows[row] = card._replace(name=added_card([*rows, *own_rows], card.ports).name)
+    used = {(port.row, port.number) for port in own_ports.values()}
     for row, card in enumerate(own_rows, len(rows)):
         for number in range(card.ports):
-            taken = [port.name for port in ports]
-            name = free_names.pop(0) if free_names else next_name(f"NIC{len(ports)}", taken)
-            ports.append(CardPort(name, row, number))
+            if (row, number) not in used:
+                name = next_name(f"NIC{len(ports)}", [port.name for port in ports])
+                ports.append(CardPort(name, row, number))
     plan = _with_cards_in(plan, [node], [*rows, *own_rows], ports)
-    return with_entered(plan, purchases)
+    paths = (("nodes", node.name, "nics", port.name, "owned") for port in ordered)
+    return with_entered(plan, dict.fromkeys(paths, False))
+
+
+def _stand_ins(
+    rows: Sequence[Card], ports: Sequence[CardPort], own_rows: Sequence[Card]
+) -> dict[str, CardPort]:
+    """Find a host's card for each of the first node's. Its rows are counted after ``rows``."""
+    taken = [0] * len(own_rows)
+    stand_ins = {}
+    for row, card in enumerate(rows):
+        suitable = [
+            index
+            for index, own in enumerate(own_rows)
+            if (own.speed_gbps, own.rdma) == (card.speed_gbps, card.rdma)
+            and own.ports - taken[index] >= card.ports
+        ]
+        if not suitable:
+            continue
+        index = min(suitable, key=taken.__getitem__)
+        for port in ports:
+            if port.row == row:
+                stand_ins[port.name] = CardPort(port.name, len(rows) + index, taken[index])
+                taken[index] += 1
+    return stand_ins
 
 
 def _cards_by_node(plan: Plan, answers: Answers) -> dict[str, tuple[Card, ...]]:

@@ -1,6 +1,6 @@
 """The design decisions about the nodes' ports and the switches."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
 from planner.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNNOTICED
@@ -94,11 +94,17 @@ def _networking(plan: Plan, node: Node, traffic_by_nic: dict[str, set[str]]) -> 
     )
     ports = ", ".join((*others, f"and {last}")) if others else last
     are_nodes_alike = all(
-        _traffic_by_nic(plan, other_node) == traffic_by_nic for other_node in plan.nodes
+        _traffic_by_nic(plan, other_node) == traffic_by_nic
+        and _speeds(other_node, traffic_by_nic) == _speeds(node, traffic_by_nic)
+        for other_node in plan.nodes
     )
     subject = "Each node" if are_nodes_alike else node.name
     reasons = _port_reasons(plan, node, traffic_by_nic)
     return Decision("Networking", f"{subject} uses {ports}.", reasons)
+
+
+def _speeds(node: Node, names: Collection[str]) -> dict[str, float | None]:
+    return {nic.name: nic.speed_gbps for nic in node.nics if nic.name in names}
 
 
 def _port_reasons(plan: Plan, node: Node, traffic_by_nic: dict[str, set[str]]) -> list[str]:
