@@ -76,9 +76,10 @@ def with_interim_volumes(today: Plan, target: Plan, kept: Collection[Volume]) ->
     return target if _missing_gib(today, smaller, kept) else smaller
 
 
-def missing_for_copies(today: Plan, target: Plan, shares: Collection[Volume]) -> dict[str, int]:
-    """Return the GiB that each array lacks for a copy of every VM."""
-    return _missing_gib(today, _with_least_sizes(today, target, shares), shares)
+def short_for_copies(today: Plan, target: Plan, shares: Collection[Volume]) -> list[SharedSpace]:
+    """Return the arrays that lack the space for a copy of every VM."""
+    spaces = _shared_spaces(today, _with_least_sizes(today, target, shares), shares)
+    return [space for space in spaces if space.missing_gib]
 
 
 def _missing_gib(today: Plan, target: Plan, kept: Collection[Volume]) -> dict[str, int]:

@@ -1,11 +1,13 @@
 """Tests how the VMs reach a new cluster on an array with little free space."""
 
+import clusterwright
 from planner.change_plan import change_plan
-from planner.change_plan.shared_space import missing_for_copies
+from planner.change_plan.shared_space import short_for_copies
 from planner.core.formatting import gib
 from planner.documents.build_steps.beside_cluster import built_plan
 from planner.documents.change_steps import task_steps
 from tests.change_plan.replacements import replacement
+from tests.support.running import running_cluster
 
 
 def with_free_space(free_gib):
@@ -40,11 +42,21 @@ def test_handover_names_exactly_the_space_that_would_avoid_it():
     change = change_plan(with_free_space(2000))
     old, new = change.tasks[0].after, change.tasks[-1].after
 
-    (missing_gib,) = missing_for_copies(old, new, ()).values()
+    (missing_gib,) = (space.missing_gib for space in short_for_copies(old, new, ()))
 
     assert gib(missing_gib) in change.waves[0].summary
     assert change_plan(with_free_space(2000 + missing_gib)).downtime == "none"
     assert change_plan(with_free_space(1999 + missing_gib)).stops_vms
+
+
+def test_handover_gives_no_figure_without_entered_volumes_or_free_space():
+    today = running_cluster(vms="20 x 2/8/256", storage="iSCSI, 12 TB", windows_server="2016")
+    plan = clusterwright.changes(today, replace=["servers"], windows_server="2025").plan
+
+    summary = change_plan(plan).waves[0].summary
+
+    assert "Enter the free space of SAN01" in summary
+    assert "GiB more" not in summary
 
 
 def test_large_vm_with_a_volume_to_itself_is_not_the_pilot():

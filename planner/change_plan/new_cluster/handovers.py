@@ -12,11 +12,12 @@ from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.moves import VmMove, has_guessed_placement, wave_of
 from planner.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.change_plan.new_cluster.wave_names import unused_name
-from planner.change_plan.shared_space import missing_for_copies
+from planner.change_plan.shared_space import SharedSpace, short_for_copies
 from planner.change_plan.vm_files import vm_volumes
 from planner.change_plan.work import VolumeChange
 from planner.core.formatting import and_list, gib
 from planner.core.grouping import by_key
+from planner.core.guessed_hardware import guessed_volumes
 from planner.core.plan import Plan
 from planner.schema import FixedWave
 
@@ -68,14 +69,25 @@ def with_space_to_avoid_outage(
     """Let the first handover say how much space would let its VMs move while they run."""
     first = next((task for task in tasks if _is_handover(task)), None)
     could_run = first and not cause_for_all(old, new)
-    missing = missing_for_copies(old, new, volumes.shares) if could_run else {}
-    amounts = and_list(f"{gib(size)} more free space on {array}" for array, size in missing.items())
+    spaces = short_for_copies(old, new, volumes.shares) if could_run else []
     for task in tasks:
-        if task is first and missing:
-            remedy = f"With {amounts}, the VMs could be copied while they run."
+        if task is first and spaces:
+            remedy = _remedy(old, spaces)
             yield replace(task, summary=f"{task.summary} {remedy}", client_summary=task.summary)
         else:
             yield task
+
+
+def _remedy(old: Plan, spaces: Sequence[SharedSpace]) -> str:
+    """Give no figure that depends on the guessed sizes of the VMs' volumes."""
+    is_guess = any(volume.name in guessed_volumes(old) for volume in vm_volumes(old))
+    if unknown := [space.array for space in spaces if is_guess and not space.is_known]:
+        return (
+            f"Enter the free space of {and_list(unknown)} in Today, to see how much more would let "
+            "the VMs be copied while they run."
+        )
+    amounts = (f"{gib(space.missing_gib)} more free space on {space.array}" for space in spaces)
+    return f"With {and_list(amounts)}, the VMs could be copied while they run."
 
 
 def _is_handover(task: Task) -> bool:
