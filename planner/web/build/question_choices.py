@@ -19,6 +19,7 @@ class LinkChoice(NamedTuple):
     values: list[Question]
     owners: tuple[Owner | None, ...]
     sent_to: str = ""
+    is_open_question: bool = True
 
     @property
     def label(self) -> str:
@@ -58,7 +59,13 @@ def _choices(opened: OpenedPlan) -> Iterator[LinkChoice]:
             title = f"{question.text} ({topic.about})" if topic.hardware else question.text
             yield LinkChoice(topic.slug, title, _unset_values(topic), owners)
     for topic in remaining.values():
-        yield LinkChoice(topic.slug, topic.title, _unset_values(topic), (topic.text.owner,))
+        yield LinkChoice(
+            topic.slug,
+            topic.title,
+            _unset_values(topic),
+            (topic.text.owner,),
+            is_open_question=False,
+        )
 
 
 def _unset_values(topic: FormTopic) -> list[Question]:

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from typing import Any, get_origin
 
 from django import forms
+from django.forms.boundfield import BoundWidget
 
 from planner import plan_json
 from planner.analysis.network_layout.proposed_addresses import proposed_addresses
@@ -311,8 +312,22 @@ class QuestionLinkForm(PublicLinkForm):
         self.values_by_slug = {choice.slug: choice.values for choice in choices}
         field: forms.MultipleChoiceField = self.fields["picked"]  # type: ignore[assignment]
         field.choices = [(choice.slug, choice.label) for choice in choices]
+        self.other_slugs = {choice.slug for choice in choices if not choice.is_open_question}
         if not choices:
             field.widget = forms.MultipleHiddenInput()
+
+    @property
+    def open_boxes(self) -> list[BoundWidget]:
+        return [box for box in self["picked"] if box.data["value"] not in self.other_slugs]
+
+    @property
+    def other_boxes(self) -> list[BoundWidget]:
+        """Return the checkboxes for values that no open question asks for."""
+        return [box for box in self["picked"] if box.data["value"] in self.other_slugs]
+
+    @property
+    def has_other_selection(self) -> bool:
+        return any(box.data["selected"] for box in self.other_boxes)
 
     def clean_own(self) -> list[str]:
         lines = [" ".join(line.split()) for line in self.cleaned_data["own"].splitlines()]
