@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 
+from planner.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.change_plan.work import FullValidation, Validate, Work
 from planner.core.formatting import and_list
 
@@ -21,6 +22,11 @@ class OptionalTest:
     @property
     def statement(self) -> str:
         return f"The {self.name} is left out."
+
+    @property
+    def is_usual(self) -> bool:
+        """Return whether it is left out by default, and not because somebody removed it."""
+        return self.reason == ONLY_SPARE_LUN.omitted_because
 
 
 def optional_tests(key: str, work: Work) -> tuple[OptionalTest, ...]:

@@ -8,6 +8,7 @@ from fnmatch import fnmatchcase
 from functools import cached_property
 from typing import Any, Literal
 
+from planner.analysis.capacity.guessed_demands import eased
 from planner.core.faults import check_choice
 from planner.core.paths import names_in
 from planner.core.plan import Plan
@@ -116,6 +117,7 @@ class Report:
     findings: tuple[Finding, ...]
     passed: tuple[str, ...]
     not_applicable: tuple[str, ...]
+    team_vcpu_limit: float | None = field(default=None, kw_only=True, repr=False, compare=False)
     stage: Stage | None = None
     later: tuple[Finding, ...] = ()
 
@@ -222,6 +224,11 @@ class Report:
         if self.is_incomplete:
             return "incomplete"
         return "supported"
+
+    @cached_property
+    def eased(self) -> Plan:
+        """Return the plan with only as much of its guessed demands as the hardware has room for."""
+        return eased(self.plan, self.team_vcpu_limit)
 
     @cached_property
     def grounds(self) -> tuple[str, ...]:

@@ -25,6 +25,7 @@ from planner.vmware.team_prices import find_listed_cost
 from tests.compatibility.former_wording import former
 from tests.documents.conftest import INFO
 from tests.support.builders import example
+from tests.support.guessed_jobs import facts_of
 from tests.support.offers import offer_for
 
 PLANS = {"A": example("iscsi-2node-2025")}
@@ -54,7 +55,7 @@ def test_keywords_in_a_standard_text_do_not_change_the_scope(monkeypatch):
     monkeypatch.setitem(CLAUSES, text, Clause.SERVER_ROOM)
 
     standard, usual, own = (
-        TEXTS.with_scope(Offer(exclusions=each), PLANS).exclusions[len(each) :]
+        TEXTS.with_scope(Offer(exclusions=each), facts_of(PLANS)).exclusions[len(each) :]
         for each in ((text,), (), ("You supply the cables.",))
     )
 

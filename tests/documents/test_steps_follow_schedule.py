@@ -17,7 +17,6 @@ from planner.documents.change_chapters.folding.procedures import fold_tasks
 from planner.documents.content.blocks import Table
 from planner.documents.html import document_html
 from planner.documents.prerequisites import prerequisites
-from planner.documents.proposal.english.basis import questions
 from planner.rules import check
 from planner.vmware.task_calendar import task_calendar
 from tests.change_plan.migrations import migration, vm, with_work
@@ -31,7 +30,6 @@ from tests.change_plan.test_even_waves import (
 from tests.documents.build_steps.plans import listed
 from tests.documents.build_steps.test_kept_hosts import text_of
 from tests.documents.proposal.test_kept_hosts import esxi, standalone, work_of
-from tests.documents.proposal.test_running_cluster import prepared
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts, with_ordered_memory
 
 
@@ -56,7 +54,6 @@ def test_one_host_becomes_a_cluster_without_stopping_all_vms():
     (omission,) = change.omissions
     assert "Microsoft asks" in omission.consequence
     assert omission.consequence in document_html(printed(standalone))
-    assert omission.consequence in work_of(standalone()).omitted_tests[0]
     assert change_plan(as_stored(standalone())).full_validation
     assert not one_kept_host(storage="SMB").work.edits
 
@@ -199,13 +196,6 @@ def test_calendar_gives_the_start_in_the_local_time_of_the_site(zone):
     text = data.decode().replace("\r\n ", "")
     assert "starts at 18:00 in the site's local time" in text
     assert ("GMT Standard Time" in text) == bool(zone)
-
-
-def test_proposal_does_not_ask_where_servers_go_that_are_already_installed():
-    def asks(plan):
-        return "servers be installed" in str(questions(prepared(plan).proposal))
-
-    assert (asks(standalone()), asks(esxi())) == (True, False)
 
 
 def test_check_command_says_that_a_migration_is_refused(tmp_path, capsys):

@@ -127,9 +127,9 @@ def test_added_node_is_new_and_brings_only_its_own_cables():
     assert answers_of(plan).owns_servers
 
 
-@pytest.mark.parametrize(("first", "owned"), [({"switches": 2}, 2), ({}, 4)])
+@pytest.mark.parametrize(("first", "owned"), [({"switches": 1}, 1), ({}, 2)])
 def test_more_switches_are_new_unless_their_number_was_a_guess(first, owned):
-    plan = answered(quick_start({"owned": "switches", **first}), switches=4)
+    plan = answered(quick_start({"owned": "switches", **first}), switches=2)
 
     assert sum(bool(each.owned) for each in plan.switches) == owned
 

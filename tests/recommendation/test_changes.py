@@ -120,7 +120,7 @@ def test_large_cluster_gets_one_node_instead_of_memory_in_all():
 
 
 def test_guessed_memory_of_the_clients_servers_gets_no_upgrade():
-    plan = with_value(quick_start(SMALL | {"owned": "servers"}), "vms/*/count", 14)
+    plan = with_value(quick_start(SMALL | {"owned": "servers", "growth": 10}), "vms/*/count", 14)
     plan = with_value(plan, "vms/*/disks/*/size_gib", 10)
 
     assert faults(plan)

@@ -36,6 +36,7 @@ class Fact:
     answer: Literal["value", "choice", "flag", "confirmation"] = "value"
     otherwise: str = ""
     is_open_if_unset: bool = False
+    is_condition: bool = True  # A proposal's terms print the statement.
 
     def open_places(self, today: Plan) -> list[Names]:
         places = []

@@ -83,6 +83,7 @@ FACTS = (
     ),
     Fact(
         key="vcpu-ratio",
+        is_condition=False,
         question="How many vCPUs may share a physical core?",
         paths=("capacity/vcpus_per_core_limit",),
         decides=("processors", "add_node", "build_cluster"),
@@ -93,6 +94,7 @@ FACTS = (
     ),
     Fact(
         key="growth",
+        is_condition=False,
         question="How much will the VMs grow?",
         paths=("capacity/growth_percent", "capacity/growth_percent_per_year"),
         decides=(*MORE_CAPACITY, "growth_licenses"),
@@ -233,6 +235,7 @@ FACTS = (
     ),
     Fact(
         key="port-layout",
+        is_condition=False,
         question="Which traffic does each network port carry?",
         paths=("nodes/*/interfaces/*/via",),
         decides=("advice",),

@@ -4,6 +4,7 @@ import math
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from planner.analysis.capacity.guessed_demands import eased
 from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
 from planner.change_plan.effect import Effect, undecided
 from planner.change_plan.new_cluster.move_vms import MoveVms
@@ -58,6 +59,8 @@ def with_room(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[MoveVms]:
     surviving_count = max(0, len(rooms) - plan.capacity.node_failures_to_tolerate)
     free: float = sum(rooms[:surviving_count])
     growth = 1 + plan.capacity.growth.memory / 100
+    if is_known and growth * sum(vm.kind.memory for vm in vm_instances(plan).values()) > free:
+        growth = 1 + eased(plan).capacity.growth.memory / 100
     for wave in waves:
         vms = [vm_instances(plan)[name] for name in wave.vms]
         is_known = is_known and all(instance.vm.memory_gib for instance in vms)

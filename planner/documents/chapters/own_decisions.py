@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.model import task_numbers
+from planner.change_plan.optional_tests import OptionalTest
 from planner.documents.chapters.resilience import in_words
 from planner.documents.content.blocks import Strong, Table, Text
 from planner.documents.content.groups import join_groups
@@ -52,8 +52,11 @@ def window_statements(change: ChangePlan) -> Iterator[str]:
 
 
 def omitted_tests(change: ChangePlan) -> Iterator[Text]:
-    for test in change.omissions:
-        explanation = f"{test.consequence} Reason: {test.reason}"
-        if test.reason == ONLY_SPARE_LUN.omitted_because:  # It says what is done instead.
-            explanation = f"{test.reason} {test.consequence}"
-        yield Text((Strong(f"{test.statement} "), explanation))
+    return map(describe_omission, change.omissions)
+
+
+def describe_omission(test: OptionalTest) -> Text:
+    explanation = f"{test.consequence} Reason: {test.reason}"
+    if test.is_usual:  # The reason says what is done instead.
+        explanation = f"{test.reason} {test.consequence}"
+    return Text((Strong(f"{test.statement} "), explanation))

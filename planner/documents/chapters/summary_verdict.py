@@ -51,7 +51,7 @@ def verdict_box(
     elif advice:
         sentences += [_count_changes(advice), _downtime(advice) if plan.is_existing else ""]
     elif report.verdict == "supported" or (report.acceptable and not alone):
-        sentences += _capacity(plan)
+        sentences += _capacity(report.eased)
 
     if alone or lacks_support or not sentences:
         if report.verdict != "supported" or describe_ended_support(report):

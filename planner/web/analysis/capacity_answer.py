@@ -6,6 +6,7 @@ from functools import partial
 from typing import Literal
 
 from planner.analysis.capacity.array_space import array_spaces
+from planner.analysis.capacity.guessed_demands import eased, with_limit
 from planner.analysis.capacity.nodes_down import (
     NodesDown,
     capacity_by_nodes_down,
@@ -30,6 +31,7 @@ from planner.core.vms import total_load
 from planner.documents.chapters.capacity import pool_warning
 from planner.documents.chapters.growth import growth_answer
 from planner.documents.chapters.site_capacity import site_answer
+from planner.documents.open_questions.headroom import headroom_statements
 
 Outcome = Literal["pass", "warn", "fail", "unknown"]
 
@@ -98,8 +100,9 @@ class CapacityAnswer:
     meters: tuple[Meter, ...] = ()
 
 
-def capacity_answer(plan: Plan) -> CapacityAnswer:
+def capacity_answer(stored: Plan, team_limit: float | None = None) -> CapacityAnswer:
     """Say whether the VMs fit after the node failures that the plan must tolerate."""
+    plan = eased(stored, team_limit)
     tolerated = plan.capacity.node_failures_to_tolerate
     state = next((state for state in capacity_by_nodes_down(plan) if state.down == tolerated), None)
     scenario = f"With {pluralize(tolerated, 'node')} down" if tolerated else "With all nodes up"
@@ -114,7 +117,15 @@ def capacity_answer(plan: Plan) -> CapacityAnswer:
     unplaced = _describe_unplaced_vms(plan, state)
     shortage = _shortage(plan, state, meters, is_placed=not unplaced)
     outcome, title = shortage or _without_shortage(plan, state, storage)
-    sentences = (unplaced, pool_warning(plan, [tolerated]), growth_answer(plan), site_answer(plan))
+    if outcome == "pass" and plan is not stored:
+        outcome, title = "unknown", f"{title} today"
+    sentences = (
+        unplaced,
+        pool_warning(plan, [tolerated]),
+        *(f"Assumed: {text}" for text in headroom_statements(stored, plan).values()),
+        growth_answer(with_limit(stored, plan.capacity.vcpus_per_core_limit)),
+        site_answer(plan),
+    )
     return CapacityAnswer(outcome, title, scenario, tuple(filter(None, sentences)), meters)
 
 

@@ -26,7 +26,7 @@ class Figure:
 
 def key_figures(report: Report) -> tuple[Figure, ...]:
     """Return the figures of the checked plan, for the node failures that it must tolerate."""
-    plan = report.plan
+    plan = report.eased
     worst = _worst_case(plan)
     vms = total_load(plan).vms
     return (

@@ -21,6 +21,7 @@ from planner.offers.prices import lines_of, sums, total
 from planner.offers.schema import Buyer, Duties, Offer, Option, Price, Provider, Term
 from planner.schema import Quorum, Vm, Witness
 from tests.support.builders import a_node, a_plan, example
+from tests.support.guessed_jobs import facts_of
 from tests.support.offers import offer_for
 
 INFO = DocumentInfo(made_on="2026-12-22")
@@ -76,7 +77,7 @@ def rows(body):
 def scope(plans, *lines, **changes):
     options = tuple(Option(key=key) for key in plans)
     offer = Offer(**{"options": options, "prices": lines, "exclusions": TEXTS.exclusions} | changes)
-    offer = with_scope(offer, plans)
+    offer = with_scope(offer, facts_of(plans))
     return [*offer.assumptions, *offer.exclusions]
 
 

@@ -24,7 +24,6 @@ from planner.offers.schema import Migration, MoveWave, Offer, Scope
 from planner.schema import TaskEdit
 from planner.vmware.listed_waves import listed_waves
 from tests.change_plan.migrations import with_work
-from tests.change_plan.test_even_waves import as_stored
 from tests.documents.proposal.test_own_tasks import client_page
 from tests.documents.proposal.test_promises import INFO, sections, text_of
 from tests.documents.proposal.test_running_cluster import prepared
@@ -209,7 +208,7 @@ def test_both_documents_join_overlapping_periods_without_failover():
 
 
 def test_further_shutdown_is_announced_to_the_client_without_node_names():
-    work = work_of(as_stored(standalone()))
+    work = work_of(one_kept_host(hosts=[HOST | {"in_domain": False}]))
 
     (notice,) = (text for text in work.confirmations if "another short" in text)
 

@@ -56,7 +56,9 @@ def description_of(name):
 
 
 def sixty_vms(**answers):
-    return quick_start({"nodes": 3, "storage": "iSCSI, 30 TB", "vms": "60 x 2/8/80", **answers})
+    return quick_start(
+        {"nodes": 3, "storage": "iSCSI, 30 TB", "vms": "60 x 2/8/80", "growth": 10, **answers}
+    )
 
 
 def runs_every_vm(result):

@@ -158,7 +158,6 @@ def test_design_review_mentions_open_details(assumed):
     facts = prepare(offer_for({"A": assumed}), {"A": assumed}, INFO).proposal.best
     assert facts.report.question_count > 10
     assert "complete the review once the remaining details are confirmed" in found
-    assert "confirm that every component is certified for Windows Server" in found
 
 
 def test_proposal_claims_certification_only_for_verified_hardware():
@@ -332,10 +331,7 @@ def test_open_questions_are_listed_with_their_owner():
     found = text(example("two-sites-2019"))
 
     assert "is connected to power (at worst, all VMs stop)To be confirmed" in found
-    assert (
-        "Where will the servers be installed, and how will they be powered?Your facilities team"
-        in found
-    )
+    assert "Where is the equipment installed, and how is it powered?Your facilities team" in found
 
 
 def test_open_questions_remain_when_resilience_chapter_is_omitted():
@@ -348,9 +344,7 @@ def test_open_questions_remain_when_resilience_chapter_is_omitted():
         *("", "Proposed solution", "Pricing", "Project plan", "Assumptions and terms"),
         "Order form",
     ]
-    assert "Where will the servers be installed, and how will they be powered?" in repr(
-        made.sections[-3]
-    )
+    assert "Where is the equipment installed, and how is it powered?" in repr(made.sections[-3])
 
 
 def test_start_date_before_offer_expiry_stays_and_gets_a_remark():

@@ -103,7 +103,7 @@ def test_open_storage_failover_is_named_on_the_first_page_and_as_a_question():
     assert "across two rooms" in text_of(*found[""])
     assert "from a room failure is still to be confirmed" in text_of(*found[""])
     assert "confirm that the storage fails over automatically if" in text_of(*found[RESILIENCE])
-    assert "fail over to its replica" in text_of(*found["Project plan"])
+    assert "How is the storage array configured?" in text_of(*found["Project plan"])
 
 
 def test_quantity_of_an_annual_price_is_not_shown_as_a_number_of_years():

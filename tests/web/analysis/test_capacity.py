@@ -84,7 +84,7 @@ def test_capacity_page_reports_incomplete_result_and_links_to_missing_values(pag
     ],
 )
 def test_headline_tells_shortage_today_from_shortage_after_growth(memory_gib, outcome, title):
-    plan = derive(default_answers(nodes=2, vms=(vm_row(count=28, **LARGE),)))
+    plan = derive(default_answers(nodes=2, vms=(vm_row(count=28, **LARGE),), growth_percent=10))
     nodes = tuple(replace(node, memory_gib=memory_gib) for node in plan.nodes)
 
     answer = capacity_answer(replace(plan, nodes=nodes))

@@ -154,7 +154,7 @@ def test_review_and_send_lists_the_guesses(web, alice, today, option):
     page = Page(web, web.get(reverse("plan-proposal-send", args=[option.code]), follow=True))
 
     listed = page.texts("//*[@id='conditions']/following-sibling::ul[1]/li")
-    keys = {guess.fact.key for guess in open_guesses(snapshot(option))}
+    keys = {guess.fact.key for guess in open_guesses(snapshot(option)) if guess.fact.is_condition}
     assert len(listed) == len(keys) > 0
     assert keys <= guesses_on(page.follow("answer the questions"))
 

@@ -92,7 +92,9 @@ def test_step_that_was_left_with_guessed_hardware_has_questions():
 
 
 def test_live_update_marks_another_step(web, store):
-    page = open_step(web, store(quick_start({"nodes": 3, "server": "384 GB"})), "workload")
+    page = open_step(
+        web, store(quick_start({"nodes": 3, "server": "384 GB", "growth": 10})), "workload"
+    )
 
     update = page.type(**{page.name_of("Small: quantity"): "45"})
 

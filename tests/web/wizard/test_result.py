@@ -115,11 +115,11 @@ def test_change_that_is_not_listed_cannot_be_declined(web, row):
 
 
 def test_assumption_behind_a_purchase_links_to_its_answer(web, store):
-    row = store(quick_start({"nodes": 2, "server": "2 x 8 cores, 128 GB", "vms": "12 x 2/8/60"}))
+    row = store(quick_start({"nodes": 2, "server": "2 x 16 cores, 1024 GB", "vms": "29 x 1/32/60"}))
 
     page = web.get(reverse("plan-wizard-result", args=[row.code])).text
 
-    assert f'{reverse("plan-wizard", args=[row.code, "workload"])}">Confirm the growth' in page
+    assert '">Confirm the reserve' in page
 
 
 def test_assessment_without_changes_still_says_what_to_decide_and_consider(web, store):

@@ -28,13 +28,11 @@ def headroom(facts: Facts, accent: str) -> Iterator[Block]:
     """Yield the capacity chart with its heading, or nothing if sizes are missing."""
     if not facts.loads or not facts.vm_count:
         return
-    rows = [_row(STATES[load.down], load, facts) for load in facts.loads]
-    if load := load_after_site_loss(facts.plan):
-        rows.append(_row(f"One {site_noun(facts.plan)} down", load, facts))
+    rows = chart_rows(facts)
     added = (
         f"Growth of {percent(facts.growth_percent)}" if facts.growth_percent else "Planned growth"
     )
-    when = " after growth" if any(facts.plan.capacity.growth) else ""
+    when = " after growth" if any(facts.eased.capacity.growth) else ""
     legend = ("Current VMs", added, "Shortfall")
     alt = "Share of the available capacity that is allocated to VMs. " + " ".join(map(_alt, rows))
     caption = " ".join(
@@ -42,6 +40,18 @@ def headroom(facts: Facts, accent: str) -> Iterator[Block]:
     )
     yield Text(f"Capacity utilization{when}", "heading")
     yield Figure(capacity_picture(rows, legend, accent, alt), caption, alt=alt)
+
+
+def chart_rows(facts: Facts) -> list[CapacityRow]:
+    """Leave out two servers down if that neither fits nor is required."""
+    required = max(1, facts.plan.capacity.node_failures_to_tolerate)
+    rows = []
+    for load in facts.loads:
+        if load.runs_all_vms or load.down <= required or not facts.eases_guesses:
+            rows.append(_row(STATES[load.down], load, facts))
+    if site_load := load_after_site_loss(facts.eased):
+        rows.append(_row(f"One {site_noun(facts.plan)} down", site_load, facts))
+    return rows
 
 
 def capacity(facts: Facts) -> str:
@@ -61,7 +71,7 @@ def _row(name: str, load: ClusterLoad, facts: Facts) -> CapacityRow:
     )
     if load.is_only_slower:
         return CapacityRow(name, bars, "VMs may run more slowly")
-    if load.offline or (load.left_out and not any(facts.plan.capacity.growth)):
+    if load.offline or (load.left_out and not any(facts.eased.capacity.growth)):
         return CapacityRow(name, bars, "Some VMs may be offline")
     if load.left_out and not load.is_enough_today:
         return CapacityRow(name, bars, "Overloaded even today")
@@ -81,7 +91,7 @@ def _cpu_shortage(facts: Facts) -> str:
     load = short[0]
     state = " with one server down" if load.down else ""
     is_only_after_growth = (
-        any(facts.plan.capacity.growth) and load.cpu is not None and load.cpu.today <= 1
+        any(facts.eased.capacity.growth) and load.cpu is not None and load.cpu.today <= 1
     )
     when = " after the planned growth" if is_only_after_growth else ""
     return f"All VMs can run{state}, but they may be slower{when} because CPU capacity is limited."
@@ -115,7 +125,7 @@ def _conclusion(facts: Facts) -> str:
 
 def _cpu_limit_note(facts: Facts) -> str:
     """Name the CPU limit, if the chart shows the CPU."""
-    limit = facts.plan.capacity.vcpus_per_core_limit
+    limit = facts.eased.capacity.vcpus_per_core_limit
     if facts.loads[0].cpu is None or limit is None:
         return ""
     return f"The CPU figures assume a limit of {limit:g} vCPU{'s' if limit != 1 else ''} per core."
@@ -129,7 +139,7 @@ def _storage_note(facts: Facts) -> str:
         f"The volumes for your VMs have a total capacity of {storage_size(facts.volumes_gib)}. "
         f"Your virtual disks add up to {storage_size(facts.disks_gib)}"
     )
-    _, _, added = facts.plan.capacity.growth
+    _, _, added = facts.eased.capacity.growth
     grown = storage_size(facts.disks_gib * (1 + added / 100))
     return f"{text} today and {grown} after the planned growth." if added else f"{text}."
 
@@ -137,7 +147,7 @@ def _storage_note(facts: Facts) -> str:
 def storage_warning(facts: Facts) -> str:
     """Return a sentence on what the storage is too small for, or "" if there is no shortage."""
     expand = "At least one storage volume will need to be expanded"
-    later = " as your data grows" if any(facts.plan.capacity.growth) else ""
+    later = " as your data grows" if any(facts.eased.capacity.growth) else ""
     return {
         Shortage.NONE: "",
         Shortage.FREE_SPACE: f"{expand} to keep enough space free{later}.",
@@ -155,10 +165,10 @@ def _site_conclusion(facts: Facts) -> str:
     place = site_noun(facts.plan)
     opening = f"If {location_name(place, loss.site)} is lost, the remaining servers"
     if loss.fits:
-        has_site_bound_vms = any(site_loss.stranded for site_loss in site_losses(facts.plan))
+        has_site_bound_vms = any(site_loss.stranded for site_loss in site_losses(facts.eased))
         vms = f"the VMs that either {place} can run" if has_site_bound_vms else "all VMs"
         text = f"If a {place} is lost, the remaining servers have enough capacity for {vms}."
-    elif site_lacks_only_cpu(facts.plan):
+    elif site_lacks_only_cpu(facts.eased):
         text = f"{opening} have enough memory for the VMs, but the VMs may run more slowly."
     elif loss.today.left_out:
         text = f"{opening} cannot run all of your current VMs."

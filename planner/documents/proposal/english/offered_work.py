@@ -13,7 +13,7 @@ from planner.change_plan.waits import planned_trials, wait_statements
 from planner.core.formatting import gib, hours
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
-from planner.documents.chapters.own_decisions import omitted_tests, window_statements
+from planner.documents.chapters.own_decisions import describe_omission, window_statements
 from planner.documents.proposal.dated_work import deadlines_of
 from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.change_effects import CHANGES
@@ -78,7 +78,7 @@ def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
     plan = proposal.plans[key]
     changes = [cluster.change for cluster in proposal.work[key]]
     work = _change_work(plan, changes[0]) if plan.is_change else migration_work(proposal, key)
-    omissions = (paragraph for change in changes for paragraph in omitted_tests(change))
+    omissions = (test for change in changes for test in change.omissions if not test.is_usual)
     duties = (duty for change in changes for duty in _duties_in_tasks(change))
     gaps = list(_support_gaps(proposal, key))
     longest_gap = max(gaps, key=lambda gap: gap.days_late, default=None)
@@ -88,7 +88,7 @@ def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
         overview=work_overview(proposal, key, work.issues, gap_summary) if work.tasks else None,
         client_duties=(*work.client_duties, *duties),
         exclusions=tuple(work_exclusions(proposal, key, work.issues)),
-        omitted_tests=tuple("".join(paragraph.text) for paragraph in omissions),
+        omitted_tests=tuple("".join(describe_omission(test).text) for test in omissions),
         support_gaps=tuple(describe_support_gap(proposal, gap) for gap in gaps),
         outage_days=_outage_days([task for change in changes for task in change.tasks]),
     )

@@ -12,6 +12,7 @@ from planner.offers.published import OfferedIssue
 
 RENEWAL = "Renewal of your VMware subscription"
 RENEWAL_KEYWORDS = r"vmware.*(renewal|subscription)|renewal.*vmware"
+USUAL_OMISSION = "A storage test that would stop all VMs (we test on a spare disk instead)"
 UPDATES = "Extended Security Updates"
 UPDATES_KEYWORDS = r"extended security update|\bESUs?\b"
 
@@ -30,6 +31,8 @@ def work_exclusions(proposal: Proposal, key: str, issues: Sequence[OfferedIssue]
     changes = (cluster.plan for cluster in work if cluster.plan.is_change)
     if allowance := sum(map(allowed_repair_hours, changes)):
         yield f"Repair work beyond the {hours(allowance)} that the price allows"
+    if any(test.is_usual for cluster in work for test in cluster.change.omissions):
+        yield USUAL_OMISSION
     deadlines = deadlines_of(offer, work)
     if any(deadline.kind == "vmware" for deadline in deadlines):
         yield from exclusion_unless_covered(RENEWAL, RENEWAL_KEYWORDS, offer, key)

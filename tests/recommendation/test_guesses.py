@@ -1,0 +1,147 @@
+"""A guess may size hardware, but it never faults what the client has or has entered."""
+
+from dataclasses import replace
+
+import pytest
+
+import clusterwright
+from planner.documents.build_plan import build_plan
+from planner.documents.html import document_html
+from planner.documents.open_questions import open_questions
+from planner.documents.proposal.preparation import document, prepare
+from planner.offers.clauses import Clause
+from planner.rules import check
+from planner.rules.team_policy import TeamPolicy
+from tests.support.generated import count_cases
+from tests.support.guessed_jobs import (
+    INFO,
+    bought,
+    entered,
+    faults,
+    held_against_client,
+    job,
+    proposal_of,
+    proposal_warnings,
+)
+from tests.support.offers import offer_for
+
+MEMORY_RULE = "capacity.too-little-memory-after-failures"
+CORES_RULE = "processors.too-many-vcpus-after-failures"
+
+
+def running(server, vms, nodes=2, **answers):
+    described = {"scenario": "existing_cluster", "windows_server": "2022", "witness": "disk"}
+    return clusterwright.quick_start(
+        described | {"nodes": nodes, "server": server, "vms": vms} | answers
+    )
+
+
+def questions(plan):
+    return {question.key: question for question in open_questions(check(plan))}
+
+
+def printed(plan, **values):
+    prepared = prepare(offer_for({"A": plan}, **values), {"A": plan}, INFO)
+    assert not prepared.obstacles
+    return document_html(document(prepared, INFO))
+
+
+@pytest.mark.parametrize("seed", sorted({*range(count_cases(300, 16)), 36}))
+def test_nothing_is_held_against_the_client_because_of_a_guess(seed):
+    assert held_against_client(job(seed)) == []
+
+
+def test_shortage_after_assumed_growth_is_a_question_and_no_pass():
+    plan = running("2 x 16 cores, 256 GB", "24 x 2/8/100")
+
+    assert MEMORY_RULE not in {*faults(plan), *check(plan).passed}
+    assert "15%" in questions(plan)["guess-growth"].details
+    assert not bought(plan)
+    assert MEMORY_RULE in faults(replace(plan, assumed=()))
+    assert MEMORY_RULE in faults(running("2 x 16 cores, 256 GB", "24 x 2/8/100", growth=10))
+    assert MEMORY_RULE in faults(running("2 x 16 cores, 256 GB", "29 x 2/8/100"))
+
+
+@pytest.mark.parametrize("answers", [{}, {"growth": "0%"}, {"growth": "5%"}])
+def test_assumed_limit_is_a_question_up_to_six_vcpus_per_core(answers):
+    plan = running("2 x 8 cores, 256 GB", "18 x 4/6/100", **answers)
+
+    assert CORES_RULE not in {*faults(plan), *check(plan).passed}
+    assert "guess-vcpu-ratio" in questions(plan)
+    assert not bought(plan)
+    assert CORES_RULE in faults(entered(plan, vcpus_per_core_limit=4))
+
+
+@pytest.mark.parametrize(
+    ("vms", "team_limit", "is_risk"),
+    [(24, None, False), (25, None, True), (18, 4, True), (18, 5, False), (21, 5, True)],
+)
+def test_ratio_above_six_or_the_teams_limit_is_a_risk(vms, team_limit, is_risk):
+    plan = running("2 x 8 cores, 256 GB", f"{vms} x 4/4/100")
+
+    report = check(plan, TeamPolicy(vcpus_per_core_limit=team_limit))
+
+    assert any(found.rule.id == CORES_RULE and not found.missing for found in report.findings) == (
+        is_risk
+    )
+
+
+def test_only_the_resource_that_is_short_today_is_bought_with_the_whole_growth():
+    plan = running("2 x 10 cores, 192 GB", "18 x 4/12/100")
+
+    after = clusterwright.recommend(plan).plan
+
+    assert bought(plan) == {"memory"}
+    assert MEMORY_RULE not in faults(replace(after, assumed=()))
+
+
+def test_build_plan_and_proposal_state_the_same_headroom():
+    plan = clusterwright.quick_start(
+        {"nodes": 2, "server": "2 x 16 cores, 256 GB", "vms": "24 x 2/8/100"}
+    )
+
+    engineers = document_html(build_plan(plan, check(plan), INFO))
+
+    assert "growth reserve of 15%" in engineers
+    assert "too small" not in engineers
+    assert "growth of 15%" in printed(plan)
+    assert "33%" not in printed(plan)
+    assert proposal_of(plan).plans["A"] is plan
+
+
+def test_proposal_needs_no_growth():
+    plan = clusterwright.quick_start({"vms": "10 x 2/8/100"})
+
+    text = printed(
+        entered(plan, growth_percent=0, growth_percent_per_year=0),
+        assumptions=(Clause.SIZED.value,),
+    )
+
+    assert "current resource requirements of your 10 VMs." in text
+
+
+def test_today_is_judged_with_the_growth_of_its_option():
+    today = running("2 x 10 cores, 192 GB", "17 x 4/8/100", witness="none", growth=10)
+    change = clusterwright.changes(today, replace=["switches"]).plan
+
+    facts = proposal_of(entered(change, growth_percent=0, growth_percent_per_year=0)).best
+
+    assert facts.before.loads == facts.loads
+    assert CORES_RULE not in {found.rule.id for found in facts.before.report.findings}
+
+
+@pytest.mark.parametrize(("failures", "count"), [(1, 0), (2, 1)])
+def test_two_servers_down_are_charted_as_a_shortage_only_if_required(failures, count):
+    answers = {"nodes": 4, "server": "2 x 16 cores, 256 GB", "vms": "48 x 2/8/100", "growth": 10}
+
+    warnings = proposal_warnings(clusterwright.quick_start(answers | {"failures": failures}))
+
+    assert sum(text.startswith("Failure during maintenance") for text in warnings) == count
+
+
+def test_maintenance_is_a_benefit_if_todays_vms_fit():
+    answers = {"nodes": 2, "server": "2 x 16 cores, 256 GB", "growth": 10}
+
+    for vms, expected in (("24 x 2/8/100", True), ("30 x 2/8/100", False)):
+        plan = clusterwright.quick_start(answers | {"vms": vms})
+        assert proposal_of(plan).best.can_be_maintained is expected
