@@ -59,3 +59,10 @@ def test_unlisted_server_model_keeps_the_sockets_and_asks_about_them():
 
     assert [node.processor for node in named.nodes] == [node.processor for node in plan.nodes]
     assert "processor/sockets" in {found.missing for found in check(named).findings}
+
+
+@pytest.mark.parametrize("card", ["2 x 40", "2 x 100", "2 x 25 RoCE"])
+def test_kept_host_with_better_cards_is_sold_none(card):
+    _, kept = with_host_cards([f"A: {card}", f"B: {card}"]).nodes
+
+    assert [nic.owned is False for nic in kept.nics] == [False] * 4

@@ -9,6 +9,7 @@ The answer ``cards`` is about the first node and those like it, and ``node_cards
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from itertools import product
@@ -296,11 +297,11 @@ def _stand_ins(
     taken = [0] * len(own_rows)
     stand_ins = {}
     for row, card in enumerate(rows):
+        kind = _best_kind(card, own_rows)
         suitable = [
             index
             for index, own in enumerate(own_rows)
-            if (own.speed_gbps, own.rdma) == (card.speed_gbps, card.rdma)
-            and own.ports - taken[index] >= card.ports
+            if (own.speed_gbps, own.rdma) == kind and own.ports - taken[index] >= card.ports
         ]
         if not suitable:
             continue
@@ -310,6 +311,15 @@ def _stand_ins(
                 stand_ins[port.name] = CardPort(port.name, len(rows) + index, taken[index])
                 taken[index] += 1
     return stand_ins
+
+
+def _best_kind(card: Card, own_rows: Sequence[Card]) -> tuple[float, Rdma] | None:
+    """Return the speed and RDMA type that most ports have which are as good as the card's."""
+    ports_by_kind: Counter[tuple[float, Rdma]] = Counter()
+    for own in own_rows:
+        if own.speed_gbps >= card.speed_gbps and card.rdma in ("none", own.rdma):
+            ports_by_kind[own.speed_gbps, own.rdma] += own.ports
+    return max(ports_by_kind, key=ports_by_kind.__getitem__, default=None)
 
 
 def _cards_by_node(plan: Plan, answers: Answers) -> dict[str, tuple[Card, ...]]:
