@@ -99,7 +99,7 @@ def test_first_page_has_the_load_of_the_capacity_chart():
     load = page.facts.load_with(servers_down=1)
 
     *_, afterward = first_table(page.effects)["CPU, one server down"]
-    assert afterward == f"{load.cpu.today:.0%} allocated"
+    assert afterward == f"{load.cpu.today:.0%} allocated before growth"
 
 
 @pytest.mark.parametrize(

@@ -128,7 +128,10 @@ def _cpu_limit_note(facts: Facts) -> str:
     limit = facts.eased.capacity.vcpus_per_core_limit
     if facts.loads[0].cpu is None or limit is None:
         return ""
-    return f"The CPU figures assume a limit of {limit:g} vCPU{'s' if limit != 1 else ''} per core."
+    return (
+        f"The CPU figures compare the allocated vCPUs with a limit of {limit:g} per core, and are "
+        "not measured load."
+    )
 
 
 def _storage_note(facts: Facts) -> str:

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
+from planner.analysis.new_cluster import NEEDS_NEW_CLUSTER, new_cluster_cause
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.deadlines import MissedDeadline
 from planner.change_plan.domain_outages import first_domain_outage
@@ -127,7 +128,7 @@ def _change_work(plan: Plan, work: ChangePlan) -> OfferedWork:
         statement=client_downtime(work),
         warnings=(*fault_warnings(plan), *_warnings(work)),
         fault_outcomes=outcomes_by_kind(plan),
-        introduction=" ".join(_introduction(work)),
+        introduction=" ".join(_introduction(plan, work)),
         shortfalls=work.shortfalls,
         tasks=tuple(_offered_task(work, task) for task in work.tasks),
         confirmations=tuple(checks),
@@ -194,9 +195,10 @@ def _warnings(work: ChangePlan) -> Iterator[tuple[str, str]]:
         yield "Downtime", client_downtime(work)
 
 
-def _introduction(work: ChangePlan) -> Iterator[str]:
-    if work.new_cluster:
-        yield work.new_cluster.reason
+def _introduction(plan: Plan, work: ChangePlan) -> Iterator[str]:
+    if work.new_cluster:  # Another version is for the consultant to offer.
+        cause = new_cluster_cause(plan)
+        yield NEEDS_NEW_CLUSTER.format(cause) if cause else work.new_cluster.reason
     yield client_downtime(work)
     if work.timetable:
         yield from window_statements(work)

@@ -25,8 +25,8 @@ MAX_OUTAGE_DAYS = 8
 PHRASES: dict[Kind, str] = {
     "repair": "Make the repairs",
     "prepare": "Check your setup and backups",
-    "set_witness": "Change the tiebreaker",
-    "add_witness_site": "Change the tiebreaker",
+    "set_witness": "Set up the tiebreaker",
+    "add_witness_site": "Set up the tiebreaker",
     "add_switch": "Install {switches}",
     "install_switches": "Install the hardware",
     "install_array": "Install the hardware",
