@@ -10,6 +10,8 @@ QUESTIONS = {  # for the values that new plans usually lack, by "Class.field" or
     "Plan.nodes": "Which servers form the cluster?",
     "Plan.site_links": "Which links connect the sites?",
     "Plan.switches": "Which switches do the nodes connect to?",
+    "CapacityPolicy.growth_percent_per_year": "How much will the VMs grow?",
+    "CapacityPolicy.vcpus_per_core_limit": "How many vCPUs may share a physical core?",
     "Cluster.name": "What is the name of the cluster?",
     "Cluster.organizational_unit": "Which organizational unit holds the cluster's objects?",
     "Host.secure_boot_2023": "Are the 2023 Secure Boot certificates installed?",

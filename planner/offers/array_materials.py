@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from planner.analysis.capacity.array_space import is_calculated_minimum
-from planner.analysis.capacity.storage_need import is_too_small
+from planner.analysis.capacity.guessed_demands import is_too_small_without_guesses
 from planner.analysis.connections.cable_counts import MEDIA
 from planner.analysis.connections.file_servers import needs_lan_connection
 from planner.analysis.connections.port_speeds import array_speed
@@ -62,7 +62,7 @@ def array_line(plan: Plan, piece: Piece, planned: StorageArray) -> Material:
     specification = join_details(piece.model, *details)
     status = certification_status(plan, array, plan.node_versions)
     remark = not_set(required_values)
-    if is_too_small(plan, planned):
+    if is_too_small_without_guesses(plan, planned):
         remark = f"{remark} {TOO_SMALL}".strip()
     if is_new_hardware and array.usable_gib:
         remark = f"{remark} {SUGGESTED_MEDIA}".strip()

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.analysis.capacity.storage_need import is_too_small
+from planner.analysis.capacity.guessed_demands import is_too_small_without_guesses
 from planner.core.guessed_hardware import Topic, guessed_hardware
 from planner.core.paths import names_in
 from planner.core.plan import Plan
@@ -31,6 +31,6 @@ def mark_if_owned(
     remark = ""
     if is_guessed:
         remark = GUESSED
-    elif isinstance(device, StorageArray) and is_too_small(plan, device):
+    elif isinstance(device, StorageArray) and is_too_small_without_guesses(plan, device):
         remark = TOO_SMALL
     return replace(line, group=OWNED, remark=remark, piece=None)

@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 from functools import cached_property
 from typing import Any, Literal
 
-from planner.analysis.capacity.guessed_demands import eased
+from planner.analysis.capacity.guessed_demands import eased, with_easing_of, with_limit
 from planner.core.faults import check_choice
 from planner.core.paths import names_in
 from planner.core.plan import Plan
@@ -228,7 +228,15 @@ class Report:
     @cached_property
     def eased(self) -> Plan:
         """Return the plan with only as much of its guessed demands as the hardware has room for."""
-        return eased(self.plan, self.team_vcpu_limit)
+        judged = eased(self.judged, self.team_vcpu_limit)
+        if judged is self.judged:
+            return self.plan
+        return with_easing_of(self.plan, self.judged, judged)
+
+    @property
+    def for_forecast(self) -> Plan:
+        """Return the plan with the eased vCPU limit, but with its growth per year."""
+        return with_limit(self.plan, self.eased.capacity.vcpus_per_core_limit)
 
     @cached_property
     def grounds(self) -> tuple[str, ...]:

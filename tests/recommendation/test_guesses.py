@@ -12,6 +12,7 @@ from planner.documents.proposal.preparation import document, prepare
 from planner.offers.clauses import Clause
 from planner.rules import check
 from planner.rules.team_policy import TeamPolicy
+from planner.web.sharing.plan_overview import plan_overview
 from tests.support.generated import count_cases
 from tests.support.guessed_jobs import (
     INFO,
@@ -145,3 +146,46 @@ def test_maintenance_is_a_benefit_if_todays_vms_fit():
     for vms, expected in (("24 x 2/8/100", True), ("30 x 2/8/100", False)):
         plan = clusterwright.quick_start(answers | {"vms": vms})
         assert proposal_of(plan).best.can_be_maintained is expected
+
+
+def tight_design():
+    return clusterwright.quick_start(
+        {"nodes": 2, "server": "2 x 8 cores, 256 GB", "vms": "18 x 4/11/100"}
+        | {"storage": "iSCSI, 3.2 TB"}
+    )
+
+
+def test_neither_build_plan_nor_shared_page_shows_a_shortage_from_a_guess():
+    plan = tight_design()
+    report = check(plan)
+
+    texts = (
+        document_html(build_plan(plan, report, INFO)),
+        str(plan_overview(plan, report, with_findings=True)),
+    )
+
+    for text in texts:
+        for alarm in ("too small", "shortfall", "already exceeded", "263"):
+            assert alarm not in text
+
+
+def test_headroom_allows_for_the_failures_that_a_team_tolerates():
+    plan = clusterwright.quick_start(
+        {"nodes": 4, "server": "2 x 16 cores, 256 GB", "vms": "50 x 2/8/100"}
+    )
+
+    eased = check(plan, policy=TeamPolicy(node_failures_to_tolerate=2)).eased.capacity
+
+    assert check(plan).eased is plan
+    assert 0 < eased.growth.memory < 33
+    assert eased.node_failures_to_tolerate == plan.capacity.node_failures_to_tolerate
+
+
+def test_growth_that_was_entered_for_one_resource_keeps_its_warning():
+    plan = clusterwright.quick_start(
+        {"nodes": 2, "server": "2 x 16 cores, 256 GB", "vms": "24 x 2/8/100"}
+    )
+    growing = replace(plan, capacity=replace(plan.capacity, memory_growth_percent=50))
+
+    assert not proposal_of(plan).best.failure("server").is_outgrown
+    assert proposal_of(growing).best.failure("server").is_outgrown

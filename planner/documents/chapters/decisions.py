@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.analysis.capacity.guessed_demands import eased
 from planner.analysis.capacity.licenses import windows_guests
 from planner.analysis.capacity.storage_pool import pool_volumes
 from planner.analysis.failures import Component, simulate_failure
@@ -111,7 +110,7 @@ def _nodes(plan: Plan) -> Decision:
     elif are_sizes_known:
         size = sizes.pop()
         decision += f", each with {size}" if count > 1 else f" with {size}"
-    reasons = list(_describe_spare_nodes(eased(plan)))
+    reasons = list(_describe_spare_nodes(plan))
     if len({node.processor.vendor for node in plan.nodes} - {None}) > 1:
         reasons.append("VMs cannot live migrate between Intel and AMD processors.")
     return Decision("Nodes", decision, reasons)
@@ -357,9 +356,9 @@ def _sites(plan: Plan) -> Iterator[Decision]:
     ]
     links = [row for row in single_failures(plan, "link") if row.loss.label == OUTAGE]
     reasons += [f"A failure of site link {row.parts[0].last} can cause an outage." for row in links]
-    if any(loss.today.left_out for loss in site_losses(eased(plan))):
+    if any(loss.today.left_out for loss in site_losses(plan)):
         reasons.append(f"There is not enough capacity after the loss of a {place} (see Sizing).")
-    elif any(not loss.fits for loss in site_losses(eased(plan))):
+    elif any(not loss.fits for loss in site_losses(plan)):
         reasons.append(f"The growth reserve does not fit after the loss of a {place} (see Sizing).")
     has_pool = plan.has_storage("storage_spaces_direct")
     can_prefer_site = at_least(plan.oldest_version, "2016") and not has_pool

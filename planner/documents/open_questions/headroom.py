@@ -21,9 +21,10 @@ def headroom_statements(plan: Plan, eased_plan: Plan) -> dict[str, str]:
     assumed, eased = plan.capacity, eased_plan.capacity
     statements = {}
     if eased.growth != assumed.growth:
-        headroom = percent(min(eased.growth)) if min(eased.growth) else "little or no growth"
+        room = min(eased.growth)
+        headroom = f"headroom for {percent(room)}" if room else "little or no headroom"
         statements["growth"] = (
-            f"The VMs grow by {percent(assumed.growth_percent)}. The hardware has headroom for "
+            f"The VMs grow by {percent(assumed.growth_percent)} in total. The hardware has "
             f"{headroom}."
         )
     if eased.vcpus_per_core_limit != assumed.vcpus_per_core_limit:

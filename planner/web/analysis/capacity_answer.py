@@ -100,9 +100,9 @@ class CapacityAnswer:
     meters: tuple[Meter, ...] = ()
 
 
-def capacity_answer(stored: Plan, team_limit: float | None = None) -> CapacityAnswer:
+def capacity_answer(stored: Plan, eased_plan: Plan | None = None) -> CapacityAnswer:
     """Say whether the VMs fit after the node failures that the plan must tolerate."""
-    plan = eased(stored, team_limit)
+    plan = eased_plan or eased(stored)
     tolerated = plan.capacity.node_failures_to_tolerate
     state = next((state for state in capacity_by_nodes_down(plan) if state.down == tolerated), None)
     scenario = f"With {pluralize(tolerated, 'node')} down" if tolerated else "With all nodes up"

@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
+from planner.change_plan.guesses import open_guesses
 from planner.documents.open_questions import due_questions
 from planner.documents.proposal.english.basis import exclusions, plan_questions
 from planner.documents.proposal.english.offered_work import tests_left_out as boxes_of
@@ -68,3 +69,10 @@ def test_published_proposal_keeps_its_questions_and_a_former_one_its_figures():
     assert plan_questions(published) == plan_questions(proposal)
     assert data["published"]["eases_guesses"]
     assert proposal.best.growth_percent < former.growth_percent == 33
+
+
+def test_points_to_confirm_state_the_same_headroom_as_the_proposal():
+    plan = repair()
+    statements = {guess.fact.key: guess.statement for guess in open_guesses(plan)}
+
+    assert f" {proposal_of(plan).best.growth_percent:g}%" in statements["growth"]
