@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from planner.core.price_list import ListedPrice
 from planner.models import Plan as PlanRow
+from planner.offers.labor import billed_by
 from planner.offers.schema import Offer
 from planner.services.company import company_of
 from planner.services.offer_defaults import (
@@ -69,5 +70,5 @@ def _follow_rates(before: Offer, after: Offer, row: PlanRow) -> CurrencyChange:
             day_rate_cents=next(known_day_rates(row, after.currency or ""), None),
             after_hours_rate_cents=None if keeps_night_rate else night_rate,
         )
-        return CurrencyChange(offer, has_cleared_prices=True)
+        return CurrencyChange(billed_by(offer.work_unit, offer), has_cleared_prices=True)
     return CurrencyChange(after, has_unconverted_prices=keeps_day_rate or keeps_night_rate)

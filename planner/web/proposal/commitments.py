@@ -107,8 +107,8 @@ def _default_dates(draft: Draft, defaults: set[str]) -> Iterator[str]:
 def low_night_rate(draft: Draft, row: PlanRow) -> Iterator[Hurdle]:
     if has_low_night_rate(draft.offer):
         yield Hurdle(
-            "The night and weekend rate is below the day rate. It is a full daily rate, and "
-            "not a factor or a surcharge.",
+            "The night and weekend rate is below the regular rate. It is a full rate per "
+            f"{draft.offer.work_unit}, and not a factor or a surcharge.",
             f"{reverse('plan-proposal-edit-prices', args=[row.code])}#id_after_hours_rate",
             "Edit the rate",
         )

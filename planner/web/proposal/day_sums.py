@@ -27,19 +27,20 @@ class VisitLine(NamedTuple):
 
 
 class DaySum(NamedTuple):
-    """The visits of one option. ``field`` overrides the days at the second rate."""
+    """The visits of one option, in billed days or hours. ``field`` overrides the second rate's."""
 
     key: str
     visits: Sequence[Visit]
     field: BoundField
+    units_per_day: int = 1
 
     @property
     def days(self) -> float:
-        return sum(visit.days for visit in self.visits)
+        return sum(visit.days for visit in self.visits) * self.units_per_day
 
     @property
     def after_hours_days(self) -> float:
-        return after_hours_days(self.visits)
+        return after_hours_days(self.visits) * self.units_per_day
 
     @property
     def lines(self) -> Iterator[VisitLine]:
@@ -52,7 +53,7 @@ class DaySum(NamedTuple):
                 work=_describe(group[0]) if len(group) == 1 else pluralize(len(group), "visit"),
                 when=TIMES[group[0].kind],
                 attended=hours(sum(visit.minutes for visit in group) / 60),
-                days=sum(visit.days for visit in group),
+                days=sum(visit.days for visit in group) * self.units_per_day,
             )
 
 

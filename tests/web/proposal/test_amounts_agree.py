@@ -27,6 +27,7 @@ from planner.importers.vms.files import read_inventory
 from planner.offers import offer_json
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
+from planner.offers.move_costs import YEARLY
 from planner.offers.schema import Migration, MoveCost, Payment, Price
 from planner.services import sharing
 from planner.services.offers.options import options_of
@@ -76,6 +77,7 @@ def random_offer(seed, plans, **changes):
         *(Price(group=group, name=f"Other {group}", quantity=quantities()) for group in GROUPS),
         Price(group="hardware", name="Spare", quantity=quantities(), optional=True),
         Price(group="yearly", name="Monitoring", quantity=quantities()),
+        Price(group="yearly", name="Patching", quantity=quantities(), period="month"),
     ]
     share, basis = chance.choice((12.5, 30, 50)), chance.choice(("total", "services"))
     payments = (
@@ -96,6 +98,11 @@ def random_offer(seed, plans, **changes):
         tax_on=chance.choice((None, "everything", "goods", "goods")),
         payments=payments[1:] if basis == "total" else payments,
     )
+    if seed % 3 == 1:  # The larger amounts exceed what is discounted.
+        discount_cents = chance.choice((150_000, cents(), 1_000 * cents()))
+        offer = replace(offer, discount_percent=None, discount_cents=discount_cents)
+    if seed % 4 >= 2:
+        offer = replace(offer, labor_unit="hour", day_rate_cents=8 * chance.randint(1, 30_000))
     return replace(offer, **changes)
 
 
@@ -122,8 +129,9 @@ def billed_lines(offer, key):
             yield line.group, rounded(price / 8), count % 1 * 8
         else:
             yield line.group, price, count
+    units = 8 if offer.labor_unit == "hour" else 1
     for phase in offer.phases:
-        yield "services", exact(offer.day_rate_cents) / 100, exact(phase.days[key])
+        yield "services", exact(offer.day_rate_cents) / 100 / units, exact(phase.days[key]) * units
 
 
 class Bill:
@@ -141,13 +149,28 @@ class Bill:
         goods = self.after_discount(("hardware", "licences"))
         self.tax = share_of(goods if offer.tax_on == "goods" else self.net, offer.vat_percent)
         self.gross = self.net + self.tax
-        bases = {"total": self.net, "hardware and licences": goods, "services": self.net - goods}
-        earlier = [share_of(bases[payment.of], payment.percent) for payment in offer.payments[:-1]]
-        self.payments = [*earlier, self.net - sum(earlier)]
+        self.payments = self._payments(self.net, goods)
+        self.gross_payments = self._payments(self.gross, goods + share_of(goods, offer.vat_percent))
+        (patching,) = (line for line in offer.prices if line.period == "month")
+        self.monthly = rounded(
+            exact(patching.unit_price_cents) / 100 * exact(patching.quantity[key])
+        )
+
+    def _payments(self, whole, goods):
+        bases = {"total": whole, "hardware and licences": goods, "services": whole - goods}
+        earlier = [share_of(bases[due.of], due.percent) for due in self.offer.payments[:-1]]
+        return [*earlier, whole - sum(earlier)]
 
     def after_discount(self, groups):
-        reduced = [group for group in groups if self.offer.discount_group in (None, group)]
-        return self._sum(groups) - share_of(self._sum(reduced), self.offer.discount_percent)
+        reduced = self._discounted_sum(groups)
+        if self.offer.discount_cents:
+            basis = self._discounted_sum(GROUPS)
+            deducted = min(basis, exact(self.offer.discount_cents) / 100)
+            return self._sum(groups) - rounded(reduced * deducted / basis)
+        return self._sum(groups) - share_of(reduced, self.offer.discount_percent)
+
+    def _discounted_sum(self, groups):
+        return self._sum([group for group in groups if self.offer.discount_group in (None, group)])
 
     def _sum(self, groups):
         return sum(amount for group, _, amount in self.lines if group in groups)
@@ -170,6 +193,8 @@ def evaluate(formulas, address):
         "area": str,
         "number": Decimal,
         "cell": lambda address: evaluate(formulas, address),
+        "MAX": max,
+        "MIN": min,
         "ROUND": rounded,
         "SUM": lambda cells: sum(evaluate(formulas, row[0].coordinate) for row in formulas[cells]),
         "SUMIF": sum_if,
@@ -210,21 +235,30 @@ def price_table(bill):
     """Yield the phrases that a table of the lines, the discount and the total must contain."""
     yield from (f" {price:,.2f} {amount:,} " for _, price, amount in bill.lines)
     if bill.discount:
-        yield f"Discount ({bill.offer.discount_percent}%"
-        yield f") \N{MINUS SIGN}{bill.discount:,} "
+        percent = bill.offer.discount_percent
+        yield f"Discount ({percent}%" if percent else "Discount"
+        yield f" \N{MINUS SIGN}{bill.discount:,} "
     yield f"Total excluding {bill.offer.tax_name} {bill.net:,} "
+    scope = " on hardware and licenses" if bill.offer.tax_on == "goods" else ""
+    yield f"({bill.offer.vat_percent}%{scope}) {bill.tax:,} "
+    yield f"Total including {bill.offer.tax_name} {bill.gross:,} "
 
 
-def assert_proposal_agrees(text, bill):
-    offer = bill.offer
-    rate = f"{offer.vat_percent}%{' on hardware and licenses' if offer.tax_on == 'goods' else ''}"
-    payments = zip(offer.payments, bill.payments, strict=True)
+def assert_proposal_agrees(text, bill, *, has_order_form=True):
+    tax = bill.offer.tax_name
+    payments = zip(bill.offer.payments, bill.gross_payments, bill.payments, strict=True)
     assert_says(
         text,
         *price_table(bill),
-        f"Including {offer.tax_name} at {rate}, the total is USD {bill.gross:,}.",
-        *(f"{payment.when} {amount:,}" for payment, amount in payments),
+        *(f"{due.when} {gross:,} {net:,} before tax" for due, gross, net in payments if net),
+        f" per month {bill.monthly:,} ",
     )
+    if has_order_form:
+        assert_says(
+            text,
+            f"USD {bill.tax:,} Total including {tax} USD {bill.gross:,} ",
+            f"Monthly costs, excluding {tax} USD {bill.monthly:,} ",
+        )
 
 
 def migration_proposal(seed, keys="A", **changes):
@@ -254,6 +288,13 @@ def test_cost_comparison_adds_up_to_the_total():
         offer, prepared = migration_proposal(seed)
         costs = prepared.proposal.offer.migration.costs
         one_time = sum(cost.amounts_cents[1] for cost in costs if cost.paid_months == (0, 0))
+        (recurring,) = (cost for cost in costs if cost.item == YEARLY)
+        (annual,) = (line for line in offer.prices if line.name == "Monitoring")
+        per_year = rounded(exact(annual.unit_price_cents) / 100 * exact(annual.quantity["A"]))
+        years = prepared.proposal.offer.migration.years[0]
+        assert exact(recurring.amounts_cents[1]) / 100 == years * (
+            per_year + 12 * Bill(offer).monthly
+        )
         if difference := exact(one_time) / 100 - Bill(offer).net:
             differences[seed] = difference
 
@@ -341,7 +382,7 @@ def assert_editor_agrees(response, bill):
 
 @pytest.mark.django_db
 @pytest.mark.parametrize(
-    ("seed", "name", "scope"), [(4, "sales tax", "goods"), (5, MARKUP, "everything")]
+    ("seed", "name", "scope"), [(10, "sales tax", "goods"), (5, MARKUP, "everything")]
 )
 def test_pages_agree_from_the_editor_to_the_order(web, client, team, alice, seed, name, scope):
     def url(page):
@@ -358,7 +399,9 @@ def test_pages_agree_from_the_editor_to_the_order(web, client, team, alice, seed
     offer = random_offer(seed, {"A": row.document}, options=options_of(row), tax_name=None)
     offer = replace(offer, offered_on=None, valid_until=None, start_on=None)
     create_offer(row=row, offer=offer, by=alice)
-    typed = {"tax_name": name, "tax_on": scope, "vat_percent": 8.875, "discount_percent": 2.5}
+    typed = {"tax_name": name, "tax_on": scope, "vat_percent": 8.875}
+    if not offer.discount_cents:
+        typed["discount_percent"] = 2.5
     bill = Bill(replace(offer, **typed))
 
     editor = web.post(url("proposal"), form_data(web.get(url("proposal"))) | typed, follow=True)
@@ -381,13 +424,12 @@ def test_pages_agree_from_the_editor_to_the_order(web, client, team, alice, seed
     release(row, alice)
     shown = {"shows": "proposal", "follows_releases": True}
     link = f"/s/{sharing.create_link(row=row, by=alice, label='Client', days=30, **shown)[1]}/"
-    assert_proposal_agrees(read(link, client), bill)
+    assert_proposal_agrees(read(link, client), bill, has_order_form=False)
 
     order = {"reply": "accepted", "is_order": "on", "name": "Jane Doe", "role": "CFO"}
     accepted = client.post(link, order | {"option": "A", "optional_items": "0"}, follow=True)
 
     assert_says(text_of(accepted.text), "Optional item ordered: Spare")
-    totals = f") {bill.tax:,} Total including {name} {bill.gross:,}"
-    assert_says(read(url("proposal")), *price_table(bill), totals)
+    assert_says(read(url("proposal")), *price_table(bill), f" per month {bill.monthly:,}")
     for address in (row.get_absolute_url(), url("proposal-send"), url("proposal-costs")):
         assert_says(read(address))

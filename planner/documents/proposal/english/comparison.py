@@ -23,7 +23,6 @@ from planner.documents.proposal.english.options import (
     option_name,
     purpose,
 )
-from planner.documents.proposal.english.prices import total_label
 from planner.documents.proposal.english.risks import risks
 from planner.documents.proposal.english.summary import warning
 from planner.documents.proposal.english.words import (
@@ -32,6 +31,7 @@ from planner.documents.proposal.english.words import (
     options_named,
     sentence,
     storage_size,
+    total_label,
 )
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failure_lines import FailureLine
