@@ -74,6 +74,16 @@
   frame?.addEventListener("load", watchPassages);
   watchPassages();
 
+  // A price that follows its cost is shown in gray. A remembered one gives way, unless it was typed over.
+  document.addEventListener("htmx:afterSwap", ({ detail }) => {
+    for (const { dataset } of detail.target.querySelectorAll("[data-price-of]")) {
+      const input = document.getElementById(dataset.priceOf);
+      if (!input) continue;
+      input.placeholder = dataset.markedUp;
+      if ("follows" in dataset && input.value === input.defaultValue) input.value = "";
+    }
+  });
+
   // Only the pages change, so that the preview stays where one has scrolled to.
   document.addEventListener("htmx:afterSwap", ({ detail }) => {
     const made = detail.target.querySelector("[data-pages]");

@@ -1,6 +1,7 @@
 """The page for a team's price list, which covers hardware, licenses, services and day rates."""
 
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from datetime import date
 from typing import Any
 
@@ -18,7 +19,7 @@ from planner.core.price_list import KINDS, ListedPrice
 from planner.core.quantities import SERVER_CORES, SERVER_MEMORY
 from planner.importers.dates import read_date
 from planner.importers.table_export import CONTENT_TYPES, ExportTable, write_table
-from planner.models import Team
+from planner.models import ALLOWED, Action, Team
 from planner.services import prices
 from planner.sizing.prices import DAYS_CURRENT
 from planner.vmware.costs import ITEMS
@@ -122,7 +123,8 @@ def download(request: PageRequest, pk: int, form: str) -> HttpResponse:
     team = get_object_or_404(Team.objects.of(request.user), pk=pk)
     headers = [str(field.label) for field in PriceForm().fields.values()]
     rows = (
-        [_cell(price, name) for name in PriceForm().fields] for price in prices.price_list(team)
+        [_cell(price, name) for name in PriceForm().fields]
+        for price in _visible_prices(request, team)
     )
     name = f"{slugify(team.name) or 'team'}-prices.{form}"
     return HttpResponse(
@@ -130,6 +132,14 @@ def download(request: PageRequest, pk: int, form: str) -> HttpResponse:
         content_type=CONTENT_TYPES[form],
         headers=file_headers(name),
     )
+
+
+def _visible_prices(request: PageRequest, team: Team) -> tuple[ListedPrice, ...]:
+    """Return the price list, without its costs for a viewer."""
+    listed = prices.price_list(team)
+    if team.memberships.filter(user=request.user, role__in=ALLOWED[Action.APPROVE]).exists():
+        return listed
+    return tuple(replace(price, cost_cents=None) for price in listed)
 
 
 def _cell(price: ListedPrice, name: str) -> Any:
@@ -150,7 +160,7 @@ def page(request: PageRequest, pk: int) -> HttpResponse:
     is_post = request.method == "POST"
     editable_teams = Team.objects.editable_by(request.user)
     team = get_object_or_404(editable_teams if is_post else Team.objects.of(request.user), pk=pk)
-    stored = prices.price_list(team)
+    stored = _visible_prices(request, team)
     form_data = request.POST if is_post else take_input(request)
     digest_seen = prices.list_digest(stored) if form_data is None else form_data.get("seen", "")
     grid = _grid(
