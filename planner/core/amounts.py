@@ -10,6 +10,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from decimal import Decimal
 from itertools import chain
 
 from planner.core.units import conversion_factor, vendor_factor
@@ -106,7 +107,7 @@ class AmbiguousError(ValueError):
 
 def unambiguous_text(value: float) -> str:
     """Format a number so that it can be read in only one way: ``2125``, ``1.5``, ``2.1250``."""
-    text = str(int(value)) if value == int(value) else format(value, ".12f").rstrip("0")
+    text = str(int(value)) if value == int(value) else f"{Decimal(repr(round(value, 12))):f}"
     return f"{text}0" if _MISTAKABLE.fullmatch(text) else text
 
 
