@@ -143,9 +143,9 @@ def _describe_proposal(offers: _Offers) -> list[str]:
             f"The proposal's total changes from {_money(old_total, old.currency)} to "
             f"{_money(new_total, new.currency)}."
         )
-    old_days, new_days = _days(old, key), _days(new, key)
-    if old_days != new_days:
-        sentences.append(f"The days of work change from {old_days:g} to {new_days:g}.")
+    old_work, new_work = (_days(offer, key) * new.units_per_day for offer in (old, new))
+    if old_work != new_work:
+        sentences.append(f"The {new.work_unit}s of work change from {old_work:g} to {new_work:g}.")
     return sentences
 
 

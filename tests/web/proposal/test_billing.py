@@ -10,6 +10,7 @@ from planner.offers.prices import all_totals, total
 from planner.offers.schema import Price
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.drafts import draft
+from planner.services.offers.storing import OfferConflictError, current_offer, save_offer
 from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data
 from tests.web.proposal.test_proposal import offer_of, priced
@@ -123,3 +124,28 @@ def test_offer_without_the_new_fields_is_stored_without_them(post, row):
 
     assert {"discount_cents", "labor_unit"}.isdisjoint(stored)
     assert not any("period" in line for line in stored["prices"])
+
+
+@pytest.mark.parametrize(
+    ("mine", "theirs"),
+    [
+        ({"discount_percent": 5}, {"discount_cents": 500}),
+        (
+            {"prices": (Price(group="hardware", name="Rack 42U"),)},
+            {"prices": (Price(group="hardware", name="Server rack"),)},
+        ),
+    ],
+)
+def test_two_discounts_or_two_new_names_are_a_conflict(post, row, alice, mine, theirs):
+    def save(version, replaces=False, **changes):
+        offer = replace(base, **changes)
+        stored = current_offer(row)
+        return save_offer(stored=stored, offer=offer, version=version, by=alice, replaces=replaces)
+
+    base = replace(offer_of(row), prices=(Price(group="hardware", name="Rack"),))
+    version = save(current_offer(row).version).stored.version
+    save(version, **theirs)
+
+    with pytest.raises(OfferConflictError):
+        save(version, **mine)
+    assert save(version, replaces=True, **mine).offer == replace(base, **mine)

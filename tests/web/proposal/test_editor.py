@@ -39,7 +39,7 @@ def test_price_table_has_headers_units_and_discount(web, proposal_url):
     page = web.post(proposal_url, sent, follow=True)
 
     text = Html(page.text).text
-    for expected in ("Quantity", "Days of work", "per server", "6 servers", "12 packs"):
+    for expected in ("Quantity", "Use hours", "per server", "6 servers", "12 packs"):
         assert expected in text
     assert "\u221229,668" in text
     assert totals(page) == ["267,012"]

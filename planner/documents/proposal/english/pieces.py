@@ -157,7 +157,8 @@ def open_price(offer: Offer, price: OpenPrice) -> str:
     elif price.name:
         name = price.name
     else:
-        name = WORK if price.reason == "work" else "Day rate"
+        rate = "Hourly rate" if offer.labor_unit == "hour" else "Day rate"
+        name = WORK if price.reason == "work" else rate
     option = f"Option {price.key}: " if len(offer.keys) > 1 else ""
     return f"{option}{name}: {why_open(price) or NOT_PRICED}"
 
