@@ -33,6 +33,8 @@ def test_questions_appear_with_the_answers_that_they_depend_on(page, team, alice
     page.get_by_label("LAN switches are already owned").check()
     expect(speeds).to_have_count(1)
     choose(page, "Switches per room", "Two, plus two")
+    expect(speeds).to_have_count(1)
+    page.get_by_label("Storage switches are already owned").check()
     expect(speeds).to_have_count(2)
 
 

@@ -70,11 +70,11 @@ def test_document_workbook_and_client_page_show_discount():
 
     text = Html(document_html(document(prepared, INFO))).text
     _, results = sheet(price_workbook(prepared))
-    shown = ProposalContent(prepared.proposal).prices[0].rows[-2]
+    shown = ProposalContent(prepared.proposal).prices[0].rows[-4]
 
     amounts = {row[1]: row[-1] for row in results.values}
     assert f"\u2212{off:,.2f}" in text.partition("Discount (10%)")[2]
-    assert f"on delivery{rest:,.2f}" in text
+    assert f"{rest:,.2f} before tax" in text
     assert amounts["Discount (10%)"] == pytest.approx(-off)
     assert amounts["Total excluding VAT"] == pytest.approx(rest)
     assert shown[-1].text == f"\u2212{off:,.2f}"

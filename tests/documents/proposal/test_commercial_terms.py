@@ -100,9 +100,10 @@ def test_every_option_is_itemized_with_its_own_total_and_payments():
             name_for_client(each.name, each.piece) if each.piece else each.name
             for each in lines_of(offer, key)
         ]
-        assert items.rows[-1][column].text == amount(total(offer, key), exact=True)
-        assert [row[column].text for row in payments.rows] == [
-            amount(each, exact=True) for each in amounts(offer.payments, sums(offer, key))
+        assert items.rows[-3][column].text == amount(total(offer, key), exact=True)
+        assert [row[column].note for row in payments.rows] == [
+            f"{amount(each, exact=True)} before tax"
+            for each in amounts(offer.payments, sums(offer, key))
         ]
 
 
@@ -219,9 +220,10 @@ def test_order_form_has_address_purchase_order_and_a_checkbox_per_choice():
         "",
     )
     tables = [each for each in body if isinstance(each, Table)]
-    assert [row[0].kind for each in tables for row in each.rows] == ["check"] * 3
-    assert [row[-1] for row in rows(tables[:1])] == ["EUR 1,000.00", "EUR 0.00"]
-    assert rows(tables[1:]) == [["", "Training", "\u2013", "EUR 1,000.00"]]
+    options, totals, extras = tables
+    assert [row[0].kind for row in (*options.rows, *extras.rows)] == ["check"] * 3
+    assert rows([totals])[-1] == ["Annual costs, excluding VAT", "EUR 1,000.00", "EUR 0.00"]
+    assert rows([extras]) == [["", "Training", "\u2013", "EUR 1,000.00"]]
 
 
 def test_days_to_pay_default_only_with_the_sample_terms():

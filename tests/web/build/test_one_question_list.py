@@ -21,7 +21,7 @@ from tests.support.projects import reloaded
 from tests.support.running import running_cluster
 
 PAGES = ("plan", "plan-wizard-result", "plan-findings", "plan-questions", "plan-documents-print")
-COUNTS = {"new": 10, "running": 7, "change": 10, "migration": 3}
+COUNTS = {"new": 10, "running": 8, "change": 10, "migration": 3}
 
 
 @pytest.fixture

@@ -78,6 +78,7 @@ def test_nodes_from_a_template_get_unused_names(web, row):
 def test_recommended_node_gets_an_unused_name_and_address(web, team, alice):
     overloaded = quick_start(
         {"nodes": 2, "vms": "10 x 2/8/120", "server": "1 x 4 cores, 256 GB", "owned": "servers"}
+        | {"growth": 10, "vcpus_per_core": 4}
     )
     overloaded = replace(overloaded, declined_changes=("processors",))
     neighbor = quick_start(

@@ -188,7 +188,10 @@ def test_pdf_word_excel_and_shared_page_show_same_figures(files):
     assert sorted(named) == sorted(lines)
 
     # Payments, terms and scope.
-    due = [[row for row in each.rows if "%of" in row[0]] for each in (pdf, word, page)]
+    due = [
+        ["".join(row).replace("|", "") for row in each.rows if "%of" in row[0]]
+        for each in (pdf, word, page)
+    ]
     assert len(due[0]) == 3
     assert due[0] == due[1] == due[2]
     for text in (
@@ -202,13 +205,11 @@ def test_pdf_word_excel_and_shared_page_show_same_figures(files):
 
     # The totals of both options in the comparison, the prices and the order form.
     net, gross = cells["TotalexcludingVAT"], cells["TotalincludingVAT"]
-    for each in (pdf, word, page):
-        told = [row[1:] for row in each.rows if row[0] == "TotalexcludingVAT"]
-        assert [[number(e.removeprefix("EUR")) for e in row] for row in told] == [net, net]
-        assert [*map(number, each.found(rf"EUR{AMOUNT}foroptionAandEUR{AMOUNT}"))] == gross
-    for each in (pdf, word):
-        ordered = (each.found(rf"Way{key}(?:\(recommended\))?EUR{AMOUNT}")[0] for key in "AB")
-        assert [*map(number, ordered)] == net
+    for each, order_forms in ((pdf, 1), (word, 1), (page, 0)):
+        for label, amounts, count in (("excluding", net, 2), ("including", gross, 1)):
+            told = [row[1:] for row in each.rows if row[0] == f"Total{label}VAT"]
+            told = [[number(cell.removeprefix("EUR")) for cell in row] for row in told]
+            assert told == [amounts] * (count + order_forms)
 
     # The PDF, Word file and page have the same tables of migration costs and waves.
     moves = [
