@@ -126,7 +126,7 @@ def test_figures_state_redundancy_and_memory_use_after_failures(hub, sizes, node
 
 
 def test_figures_claim_the_loss_of_a_room_only_if_the_other_room_suffices(hub):
-    plan = quick_start({"rooms": 2, "nodes": 4, "vms": "40 x 2/16/100"})
+    plan = quick_start({"rooms": 2, "nodes": 4, "vms": "40 x 2/16/100", "growth": 10})
     smaller = replace(plan, nodes=tuple(replace(node, memory_gib=384) for node in plan.nodes))
 
     assert figures(hub(plan))[0] == "4 nodes, sized for the loss of a room"
@@ -494,7 +494,7 @@ def test_next_step_leads_to_the_questions_for_the_order(web, team, alice, is_ord
 
 
 def test_design_with_risks_leads_to_the_recommended_changes(hub):
-    plan = quick_start({"client": "Contoso"})
+    plan = quick_start({"client": "Contoso", "growth": 10})
     nodes = tuple(replace(node, memory_gib=node.memory_gib * 0.75) for node in plan.nodes)
 
     context = hub(replace(plan, nodes=nodes)).context
