@@ -20,6 +20,9 @@ def faults(plan, goals=USUAL_GOALS):
     return {(e.rule.id, e.subject, e.level) for e in check(plan).findings if goals.include(plan, e)}
 
 
+ENTERED = {"growth": 10, "vcpus_per_core": 4}  # As guesses, these would cause no shortage.
+
+
 def client_cluster(**changed):
     """Return a sound running cluster with some answers replaced. None removes an answer."""
     answers = {

@@ -10,10 +10,10 @@ from planner.recommendation import recommend, search
 from planner.recommendation.remedies.port_assignment import Need, Port, assign
 from planner.schema import AcceptedFinding
 from planner.sizing import quick_start
-from tests.recommendation.designs import drawn_design, faults
+from tests.recommendation.designs import ENTERED, drawn_design, faults
 from tests.support.builders import example
 
-SMALL = {"vms": "10 x 2/8/120", "nodes": 2}
+SMALL = {"vms": "10 x 2/8/120", "nodes": 2} | ENTERED
 ON_ONE_CARD = {"NIC1, NIC2": "management, VMs, heartbeat, live migration", "NIC3, NIC4": "iSCSI"}
 
 
@@ -114,7 +114,9 @@ def test_change_is_listed_after_the_one_that_it_builds_on():
 
 
 def test_large_cluster_gets_one_node_instead_of_memory_in_all():
-    plan = quick_start({"nodes": 16, "server": "2 x 16 cores, 512 GB", "vms": "330 x 1/16/60"})
+    plan = quick_start(
+        {"nodes": 16, "server": "2 x 16 cores, 512 GB", "vms": "330 x 1/16/60"} | ENTERED
+    )
 
     assert bought(recommend(plan)) == {"nodes": 1}
 
@@ -196,6 +198,7 @@ def test_team_with_one_member_is_assigned_one_port():
 def test_memory_purchase_counts_one_kit_for_each_node():
     plan = quick_start(
         {"owned": "servers", "nodes": 4, "server": "2 x 24 cores, 192 GB", "vms": "55 x 2/8/60"}
+        | ENTERED
     )
 
     (change,) = recommend(plan).changes

@@ -14,7 +14,7 @@ from planner.recommendation import recommend, solutions
 from planner.recommendation.costs import COSTS, cost
 from planner.sizing import quick_start
 from planner.sizing.node_size import CORES_PER_SOCKET, MEMORY_GIB
-from tests.recommendation.designs import client_cluster, faults
+from tests.recommendation.designs import ENTERED, client_cluster, faults
 from tests.support.generated import count_cases
 from tests.support.running import running_cluster
 
@@ -29,7 +29,7 @@ def overloaded_cluster(seed):
         "server": f"Intel, 2 x {cores} cores, {memory_gib} GB",
         "vms": f"{1 + int(fitting_vms * rng.uniform(0.9, 1.8))} x {vcpus}/{vm_gib}/40",
     }
-    return quick_start(answers | ({"scenario": "existing_cluster"} if seed % 2 else {}))
+    return quick_start(answers | ENTERED | ({"scenario": "existing_cluster"} if seed % 2 else {}))
 
 
 def all_enlargements(plan):
@@ -83,7 +83,7 @@ def test_one_node_replaces_two_upgrades():
     answers = {"scenario": "existing_cluster", "nodes": 6, "server": "AMD, 1 x 16 cores, 256 GB"}
     answers |= {"storage": "S2D, 12 x 1.92 TB NVMe"}
 
-    plan = quick_start(answers | {"vms": "58 x 2/16/100"})
+    plan = quick_start(answers | ENTERED | {"vms": "58 x 2/16/100"})
     with_full_pool = with_value(plan, "storage/volumes/*/size_gib", 7500)
 
     assert [change.key for change in recommend(plan).changes] == ["memory"]

@@ -7,13 +7,13 @@ from planner.change_plan import change_plan
 from planner.core.ownership import with_ownership
 from planner.core.paths import with_value
 from planner.recommendation import recommend
-from tests.recommendation.designs import client_cluster, faults, keys
+from tests.recommendation.designs import ENTERED, client_cluster, faults, keys
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.running import running_cluster
 
 TODAY = "2026-12-01"
 OLD_SERVER = "HPE DL360 Gen9, Intel, 2 x 8 cores, 256 GB"
-FULL = {"server": OLD_SERVER, "vms": "22 x 2/16/50"}
+FULL = {"server": OLD_SERVER, "vms": "22 x 2/16/50"} | ENTERED
 GIGABIT = {"cards": {"A": "2 x 1", "B": "2 x 1"}, "switches": 1}
 OWNED = {"scenario": None, "owned": "servers, storage, switches"}
 

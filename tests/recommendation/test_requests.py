@@ -10,7 +10,7 @@ from planner.core.paths import with_value
 from planner.designer.change_request import ChangeRequest
 from planner.recommendation import recommend
 from planner.recommendation.requested_change import plan_request
-from tests.recommendation.designs import client_cluster, keys
+from tests.recommendation.designs import ENTERED, client_cluster, keys
 from tests.support.running import running_cluster
 
 advise = partial(recommend, today="2026-12-01")
@@ -76,7 +76,7 @@ def test_new_cluster_is_sized_afresh_and_leaves_the_old_stack_alone():
 
 
 def test_unstacking_running_switches_is_only_something_to_consider():
-    advice = advise(client_cluster(vms="24 x 2/16/50", switches="2, stacked"))
+    advice = advise(client_cluster(vms="24 x 2/16/50", switches="2, stacked", **ENTERED))
 
     assert keys(advice) == ["memory"]
     assert change_plan(advice.plan).downtime != "unknown"

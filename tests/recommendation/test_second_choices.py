@@ -4,7 +4,7 @@ import pytest
 
 from planner import plan_json
 from planner.recommendation import recommend
-from tests.recommendation.designs import client_cluster, keys
+from tests.recommendation.designs import ENTERED, client_cluster, keys
 
 TWO_PORTS = {"cards": {"Mezzanine": "2 x 25"}}
 
@@ -12,7 +12,7 @@ TWO_PORTS = {"cards": {"Mezzanine": "2 x 25"}}
 @pytest.mark.parametrize(
     ("answers", "first", "second"),
     [
-        ({"vms": "22 x 2/16/50"}, "memory", "nodes"),
+        ({"vms": "22 x 2/16/50"} | ENTERED, "memory", "nodes"),
         (
             {"vms": "12 x 2/50/50", "server": "Intel, 2 x 8 cores, 64 GB"},
             "memory",
@@ -47,7 +47,8 @@ def test_two_ports_without_a_free_slot_carry_everything_as_one_team():
 
 def test_risk_is_named_if_there_is_no_second_choice():
     advice = recommend(
-        client_cluster(vms="22 x 2/16/50"), declined=["memory", "nodes", "replace-servers"]
+        client_cluster(vms="22 x 2/16/50", **ENTERED),
+        declined=["memory", "nodes", "replace-servers"],
     )
 
     assert not advice.changes
