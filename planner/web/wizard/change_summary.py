@@ -1,6 +1,5 @@
-"""Summarizes how changed answers affect hardware, risks, price and dates."""
+"""Summarizes how changed answers affect hardware, risks and price."""
 
-import datetime
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -14,28 +13,12 @@ from planner.designer.running_cluster import is_description
 from planner.models import Plan as PlanRow, User
 from planner.offers.purchases import Purchase, purchases
 from planner.rules import Level
-from planner.services.offers.released import released_calendar
-from planner.services.offers.schedule import calendar_of_draft
 from planner.services.plans.shared_changes import PlanChange
-from planner.services.projects.status_cache import status_of
 from planner.web.findings.change_preview import ChangePreview
 from planner.web.wizard.design_changes import describe_design
 from planner.web.wizard.finding_effects import FindingEffects, finding_effects
 from planner.web.wizard.hardware_changes import describe_hardware, describe_licenses
 from planner.web.wizard.price_change import PriceChange, price_change
-
-
-@dataclass(frozen=True, slots=True)
-class DateChange:
-    """The project's end date in the current release and in a new one."""
-
-    old_end: datetime.date
-    new_end: datetime.date
-
-    @property
-    def text(self) -> str:
-        days = (self.new_end - self.old_end).days
-        return f"project ends {pluralize(abs(days), 'day')} {'later' if days > 0 else 'earlier'}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +31,7 @@ class OrderChange:
 
 @dataclass(frozen=True, slots=True)
 class ChangeSummary:
-    """The effects of a change of requirements on hardware, risks, price and dates.
+    """The effects of a change of requirements on hardware, risks and price.
 
     ``hardware``, ``licenses`` and ``design`` hold one sentence for each difference. ``order`` is
     set if the design reuses the client's hardware, where not every difference is a purchase.
@@ -63,7 +46,6 @@ class ChangeSummary:
     findings: FindingEffects
     obstacles: list[str]
     price: PriceChange | None
-    dates: DateChange | None
 
     @property
     def is_blocked(self) -> bool:
@@ -80,17 +62,16 @@ class ChangeSummary:
 
     @property
     def headline(self) -> str:
-        text = f"{self.asked}: {self.effect}"
-        return f"{text}, {self.dates.text}" if self.dates else text
+        return f"{self.asked}: {self.effect}"
 
 
 def summarize_change(
     answers: Sequence[str], row: PlanRow, preview: ChangePreview, *, priced_for: User | None
 ) -> ChangeSummary:
-    """Return the effects of changed answers on hardware, risks, price and dates.
+    """Return the effects of changed answers on hardware, risks and price.
 
     ``answers`` describes the changed answers, and ``preview`` compares the plan before and after
-    the change. Price and dates are only for team members, and are included only if one is given as
+    the change. The price is only for team members, and is included only if one is given as
     ``priced_for``.
     """
     before = preview.before.plan
@@ -99,11 +80,10 @@ def summarize_change(
     if (reason := new_cluster_reason(after)) and not new_cluster_reason(before):
         design.insert(0, reason)
     old_obstacles = _obstacles(before)
-    price = dates = None
+    price = None
     is_correction = is_description(after)
     if priced_for and not is_correction:
         price = price_change(PlanChange(row, before, after), priced_for)
-        dates = _date_change(row)
     return ChangeSummary(
         asked=and_list(answers),
         hardware=describe_hardware(before, after),
@@ -113,7 +93,6 @@ def summarize_change(
         findings=finding_effects(preview),
         obstacles=[text for text in _obstacles(after) if text not in old_obstacles],
         price=price,
-        dates=dates,
     )
 
 
@@ -138,17 +117,3 @@ def _purchase_counts(plan: Plan) -> Counter[str]:
     for purchase in purchases(plan):
         counts[purchase.item] += purchase.quantity
     return counts
-
-
-def _date_change(row: PlanRow) -> DateChange | None:
-    """Return how releasing the proposal again would shift the project's end date.
-
-    Return None if the date would not change or the proposal is not awaiting the client's decision.
-    """
-    if status_of(row.project).stage not in ("sent", "asked"):
-        return None
-    old_calendar = released_calendar(row)
-    new_calendar = calendar_of_draft(row)
-    if old_calendar and new_calendar and old_calendar.end != new_calendar.end:
-        return DateChange(old_calendar.end, new_calendar.end)
-    return None
