@@ -4,9 +4,11 @@ from dataclasses import dataclass, replace
 
 from planner.core.plan import Plan
 from planner.documents.interim_licenses import interim_lines
-from planner.models import ClientReply, Plan as PlanRow
+from planner.models import Plan as PlanRow
+from planner.offers.purchases import purchases
 from planner.offers.schema import Offer, Price
 from planner.offers.sold_materials import Sale
+from planner.services.offers.acceptance import Acceptance, acceptance_of
 from planner.services.offers.options import offers_assessment
 from planner.services.offers.released import released_offer
 from planner.services.projects.status import ProjectStatus
@@ -15,15 +17,12 @@ from planner.services.projects.status_cache import status_of
 
 @dataclass(frozen=True, slots=True)
 class AcceptedOrder:
-    """The published ``offer`` and the ``key`` (letter) of the option that the client accepted.
-
-    ``reply`` is None if the acceptance was recorded by the team.
-    """
+    """The published ``offer`` and the ``key`` (letter) of the option that the client accepted."""
 
     status: ProjectStatus
     offer: Offer
     key: str
-    reply: ClientReply | None
+    acceptance: Acceptance
 
 
 def is_accepted(row: PlanRow) -> bool:
@@ -45,8 +44,8 @@ def accepted_order(row: PlanRow) -> AcceptedOrder | None:
     key = _accepted_key(row, status, offer)
     if key is None:
         return None
-    replies = ClientReply.objects.filter(release=status.proposal_id, kind=ClientReply.Kind.ACCEPTED)
-    return AcceptedOrder(status, offer, key, replies.defer("page").first())
+    acceptance = acceptance_of(status.proposal_id, status.dates["accepted"])
+    return AcceptedOrder(status, offer, key, acceptance)
 
 
 def _accepted_key(row: PlanRow, status: ProjectStatus, offer: Offer) -> str | None:
@@ -59,6 +58,11 @@ def _accepted_key(row: PlanRow, status: ProjectStatus, offer: Offer) -> str | No
     return key if key in offer.keys else None
 
 
+def has_empty_order(row: PlanRow) -> bool:
+    """Return whether a change to a running cluster needs nothing to be bought."""
+    return row.is_planned_change and not purchases(row.document)
+
+
 def accepted_sale(row: PlanRow, plan: Plan) -> Sale | None:
     """Return this plan's hardware and licenses from the accepted order, or None."""
     if row.is_closed:  # The client accepted another option.
@@ -67,6 +71,7 @@ def accepted_sale(row: PlanRow, plan: Plan) -> Sale | None:
     if order is None or offers_assessment(order.offer, row.proposal_plan):
         return None
 
+    ordered_items = order.acceptance.optional_items
     included = []
     selected = []
     unconfirmed = []
@@ -77,9 +82,9 @@ def accepted_sale(row: PlanRow, plan: Plan) -> Sale | None:
             continue
         if not price.optional:
             included.append(_without_cluster_name(price))
-        elif order.reply is None:  # Only the signed order form says whether it was selected.
+        elif ordered_items is None:  # Only the signed order form says whether it was selected.
             unconfirmed.append(price)
-        elif index in order.reply.optional_items:
+        elif index in ordered_items:
             selected.append(price)
     licenses = tuple(interim_lines(plan))
     return Sale(plan, tuple(included), order.key, tuple(selected), tuple(unconfirmed), licenses)

@@ -8,9 +8,11 @@ from django.utils import timezone
 
 from planner.models import ClientReply, Plan as PlanRow, Release, StepRecord
 from planner.offers import offer_json
+from planner.offers.prices import total
 from planner.offers.schedule import with_dates
-from planner.offers.schema import Offer
+from planner.offers.schema import Offer, ReplacedOrder
 from planner.services.clients.client_change import since_client_change
+from planner.services.offers.acceptance import acceptance_of
 from planner.services.offers.released import offer_in
 from planner.services.offers.storing import current_offer
 from planner.services.plans.linked_options import codes_by_letter
@@ -19,15 +21,16 @@ from planner.services.proposal_links import proposals_of
 
 
 def with_agreed_start(row: PlanRow, offer: Offer) -> Offer:
-    """Return a draft with the start that people rely on, unless another was entered since."""
+    """Return a draft with the start that people rely on, unless another was entered since.
+
+    The draft of an accepted proposal also names the order that it would replace.
+    """
     versions = _versions(row, offer)
-    if accepted := _accepted(row, versions):
-        start = offer.start_on
-        if start is None or start == _entered_start(accepted):
-            start = _published_start(accepted) or start
-        # The work goes on while the client considers a revision, so its validity is not shortened.
-        usual = with_dates(replace(offer, start_on=None), timezone.localdate())
-        return replace(offer, start_on=start, valid_until=usual.valid_until)
+    accepted_at = _accepted_at(row) if versions else None
+    for version in versions:
+        if accepted_at and version.issued_at <= accepted_at:
+            return _as_revision(row, offer, version, accepted_at)
+    offer = replace(offer, replaces_order=None)
     if offer.start_on:
         return offer
     begun_at = work_begun_at(row)
@@ -46,8 +49,23 @@ def work_begun_at(row: PlanRow) -> datetime | None:
     return first
 
 
-def revises_accepted_version(row: PlanRow, offer: Offer) -> bool:
-    return _accepted(row, _versions(row, offer)) is not None
+def _as_revision(row: PlanRow, offer: Offer, version: Release, accepted_at: datetime) -> Offer:
+    sold = offer_in(version)
+    start = offer.start_on
+    if sold and (start is None or start == _entered_start(version)):
+        start = sold.start_on or start
+    acceptance = acceptance_of(version.pk, accepted_at)
+    total_cents = None
+    if sold and sold.currency == offer.currency:
+        key = acceptance.option_key or row.proposal_plan.chosen_option.letter
+        total_cents = total(sold, key if key in sold.keys else sold.best)
+    order = ReplacedOrder(
+        version=version.number,
+        accepted_on=acceptance.day.isoformat(),
+        total_cents=total_cents,
+        purchase_order=acceptance.purchase_order or None,
+    )
+    return replace(offer, start_on=start, replaces_order=order)
 
 
 def _versions(row: PlanRow, offer: Offer) -> list[Release]:
@@ -60,19 +78,16 @@ def _versions(row: PlanRow, offer: Offer) -> list[Release]:
     return versions
 
 
-def _accepted(row: PlanRow, versions: list[Release]) -> Release | None:
-    """Return the newest accepted version. The project's status forgets it once it is revised."""
-    if not versions:
-        return None
+def _accepted_at(row: PlanRow) -> datetime | None:
+    """Return a time up to which versions were accepted. The status forgets it after a revision."""
+    is_ordered = Q(replies__kind=ClientReply.Kind.ACCEPTED) | Q(paper_order__isnull=False)
     times = Release.objects.filter(plan__project=row.project_id).aggregate(
-        online=Max("issued_at", filter=Q(replies__kind=ClientReply.Kind.ACCEPTED)),
+        ordered=Max("issued_at", filter=is_ordered),
         implied=Max("issued_at", filter=Q(status__in=FOR_BUILD, withdrawn_at=None)),
-        recorded=Max("plan__project__accepted_at"),
+        marked=Max("plan__project__accepted_at"),
     )
-    accepted_at = max(filter(None, times.values()), default=None)
-    if accepted_at is None:
-        return None
-    return next((version for version in versions if version.issued_at <= accepted_at), None)
+    accepted_at: datetime | None = max(filter(None, times.values()), default=None)
+    return accepted_at
 
 
 def _published_start(version: Release) -> str | None:

@@ -398,9 +398,10 @@ class _History:
 
     def _price_cache_key(self) -> str:
         """Return a key that changes whenever the project's price may, or "" without an offer."""
-        if self.proposals and not self.proposals[0].withdrawn_at:
-            return f"release {self.proposals[0].pk}"
         if not self.offers:
             return ""
         versions = " ".join(str(plan.version) for plan in self.plans if not plan.deleted_at)
-        return f"draft {self.offers[0].pk} {self.offers[0].version} {versions}"
+        key = f"draft {self.offers[0].pk} {self.offers[0].version} {versions}"
+        if self.proposals and not self.proposals[0].withdrawn_at:
+            return f"release {self.proposals[0].pk} {key}"
+        return key

@@ -6,6 +6,7 @@ from django.db import transaction
 from django.utils import timezone
 
 from planner.models import (
+    PaperOrder,
     Plan as PlanRow,
     Project,
     Release,
@@ -58,6 +59,28 @@ def enter_stage(
     return row
 
 
+def can_record_order(status: ProjectStatus) -> bool:
+    """Return whether the project has a published proposal that awaits the client's decision."""
+    awaits_decision = next_stage(status) in ("sent", "accepted") and not status.lacks_option
+    return awaits_decision and bool(status.proposal_id)
+
+
+@transaction.atomic
+def record_paper_order(*, row: PlanRow, order: PaperOrder, by: User) -> PlanRow:
+    """Mark a project as accepted on the day of the order, and store the order's details.
+
+    Return the accepted option's plan, and raise the errors of ``enter_stage``.
+    """
+    row = enter_stage(row=row, stage="accepted", by=by, option=order.option_key)
+    if order.signed_on < timezone.localdate():
+        signed_at = timezone.make_aware(datetime.datetime.combine(order.signed_on, datetime.time()))
+        # An acceptance counts only for what was published before it.
+        accepted_at = max(signed_at, order.release.issued_at)
+        Project.objects.filter(pk=row.project_id).update(accepted_at=accepted_at)
+    order.save()
+    return row
+
+
 def _mark_stage(project: Project, stage: ProjectStage) -> None:
     status = status_of(project)
     expected_stage = next_stage(status)
@@ -75,6 +98,7 @@ def _unmark_stage(project: Project, stage: ProjectStage) -> None:
         raise OtherStageError
     _store_stage_time(project, status, stage, reached_at=None)
     if stage == "accepted":
+        PaperOrder.objects.filter(release=status.proposal_id).delete()
         update_accepted(project.first_plan)
 
 

@@ -107,7 +107,7 @@ def tab_links(opened: OpenedPlan, current: str) -> list[TabLink]:
     elif current == "costs":
         aria_current = {"prices" if has_offer else "start": "true"}
     if has_offer:
-        pages.append(("send", "Versions" if has_order else "Send", "plan-proposal-send"))
+        pages.append(("send", "Send", "plan-proposal-send"))
     return [
         TabLink(slug, title, reverse(route, args=[option.code]), aria_current.get(slug, ""))
         for slug, title, route in pages

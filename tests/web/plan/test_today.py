@@ -94,9 +94,12 @@ def test_accepted_repair_has_nothing_to_order(web, team, alice):
     create_first_offer(row=today, by=alice)
     accept(release(today, alice), alice, "")
 
-    step = web.get(url("plan", option)).context["next"]
+    overview = web.get(url("plan", option)).context
 
-    assert step.builds_cluster
+    assert overview["next"].builds_cluster
+    assert overview["mark"] is None
+    assert overview["next"].title in web.get("/plans/").text
+    assert "order list" not in web.get(url("plan-proposal", option)).text
 
 
 def test_update_applies_only_what_was_shown(web, project, outdated, alice):

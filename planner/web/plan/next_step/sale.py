@@ -5,8 +5,10 @@ from dataclasses import replace
 from django.urls import reverse
 
 from planner.core.formatting import date, pluralize
+from planner.documents.proposal.english.words import sentence
 from planner.models import Plan as PlanRow, User
 from planner.services.approval import needs_approval, reviews_waiting_for
+from planner.services.offers.differences import describe_differences
 from planner.services.offers.value import OfferValue
 from planner.services.projects.status import WITH_APPROVAL, ProjectStatus
 from planner.web.plan.next_step.step import Link, NextStep, build_plan
@@ -138,6 +140,13 @@ def step_when_published(row: PlanRow, status: ProjectStatus) -> NextStep:
     text = "This version has been published, but the client has no link to it yet."
     title = f"Send {name} to {row.client_name or 'the client'}"
     return NextStep(title, text, "Get a client link", url)
+
+
+def step_when_outdated(row: PlanRow, status: ProjectStatus, value: OfferValue) -> NextStep:
+    title = f"{sentence(describe_differences(value.differences))} from {_version_name(status)}"
+    text = f"Publish a new version so that {row.client_name or 'the client'} gets your changes."
+    url = reverse("plan-proposal-send", args=[row.code])
+    return NextStep(title, text, "Review and send", url, publishes="proposal")
 
 
 def step_when_sent(row: PlanRow, status: ProjectStatus) -> NextStep:

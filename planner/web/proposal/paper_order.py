@@ -1,0 +1,107 @@
+"""The page on which the team records an order form that the client has signed."""
+
+import datetime
+from typing import Any
+from uuid import UUID
+
+from django import forms
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.utils import timezone
+from django.views.decorators.http import require_http_methods
+
+from planner.documents.proposal.english.words import price_with_vat
+from planner.models import Action, PaperOrder, Release
+from planner.offers.schema import Offer
+from planner.services.offers.released import released_offer
+from planner.services.projects.stages import (
+    NoOptionError,
+    OtherStageError,
+    can_record_order,
+    record_paper_order,
+)
+from planner.services.projects.status_cache import status_of
+from planner.web.forms.fields import DayField
+from planner.web.http import PageRequest
+from planner.web.plan_access import open_plan, plan_page
+from planner.web.sharing.reply_forms import OrderForm, optional_items
+
+NOT_AWAITED = "No order was recorded, because the proposal is not awaiting the client's decision."
+
+
+class PaperOrderForm(OrderForm):
+    """The client's own order form, with a date instead of their confirmation."""
+
+    email = None  # type: ignore[assignment]
+    is_order = None  # type: ignore[assignment]
+    signed_on = DayField(label="Date of the order", initial=timezone.localdate)
+    name = forms.CharField(label="Signatory (optional)", max_length=100, required=False)
+    role = forms.CharField(label="Signatory's role (optional)", max_length=100, required=False)
+
+    def __init__(self, data: Any, version: Release, offer: Offer) -> None:
+        options = []
+        for option in offer.options:
+            title = f"{option.key}: {option.name}" if option.name else option.key
+            options.append((option.key, f"{title}, {price_with_vat(offer, option.key)}"))
+        super().__init__(data, options, (), optional_items(offer), offer.tax)
+        self.version = version
+        self.initial = {
+            "name": offer.client.signatory,
+            "role": offer.client.role,
+            "purchase_order": offer.replaces_order and offer.replaces_order.purchase_order,
+        }
+        self.order_fields(["option", "optional_items", "signed_on"])
+
+    def clean_signed_on(self) -> datetime.date:
+        day: datetime.date = self.cleaned_data["signed_on"]
+        if day > timezone.localdate():
+            raise forms.ValidationError("This date is in the future. Enter the day of signing.")
+        return day
+
+    def clean(self) -> dict[str, Any]:
+        if self.data.get("number") != str(self.version.number):
+            self.add_error(
+                None,
+                f"{self.version.title} has been published since you opened this page. Check that "
+                "the client signed this version, and then record the order again.",
+            )
+        return super().clean()
+
+    @property
+    def order(self) -> PaperOrder:
+        """Return the unsaved order. Call ``is_valid()`` first."""
+        values = self.cleaned_data
+        return PaperOrder(
+            release=self.version,
+            option_key=values.get("option", self.only_option),
+            signed_on=values["signed_on"],
+            name=values["name"],
+            role=values["role"],
+            purchase_order=" ".join(values["purchase_order"].split()),
+            optional_items=[item.index for item in self._selected_items()],
+        )
+
+
+@plan_page
+@require_http_methods(["GET", "HEAD", "POST"])
+def page(request: PageRequest, code: UUID) -> HttpResponse:
+    opened = open_plan(request, code, Action.EDIT, for_team=True)
+    row = opened.row
+    status = status_of(row.project)
+    offer = released_offer(row) if can_record_order(status) else None
+    if offer is None:
+        messages.warning(request, NOT_AWAITED)
+        return redirect(row)
+    version = Release.objects.get(plan__project=row.project_id, pk=status.proposal_id)
+    form = PaperOrderForm(request.POST or None, version, offer)
+    if form.is_valid():
+        try:
+            row = record_paper_order(row=row, order=form.order, by=request.user)
+        except OtherStageError:
+            messages.warning(request, NOT_AWAITED)
+        except NoOptionError:
+            form.add_error("option", "This option's plan has been deleted. Restore it first.")
+        if not form.errors:
+            return redirect(row)
+    return render(request, "proposal/paper_order.html", {"row": row, "form": form})
