@@ -213,7 +213,7 @@ def test_work_before_the_delivery_has_its_own_period():
 def test_monday_to_friday_are_called_weekdays():
     plan = migration(window=replace(SATURDAYS, days=WEEKDAYS[:5]))
 
-    assert change_plan(plan).timetable.times == "weekdays, 08:00 to 16:00"
+    assert change_plan(plan).timetable.times() == "weekdays, 08:00 to 16:00"
 
 
 @pytest.mark.parametrize("day", ["0001-01-01", "9999-12-31"])

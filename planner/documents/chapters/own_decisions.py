@@ -45,7 +45,7 @@ def window_statements(change: ChangePlan) -> Iterator[str]:
     timetable = change.timetable
     if timetable and timetable.windows:
         count = in_words(len(timetable.windows), "maintenance window")
-        yield f"The work needs {count} ({timetable.times})."
+        yield f"The work needs {count} ({timetable.times()})."
         yield from timetable.warnings
     elif change.window_tasks:
         yield f"Schedule {task_numbers(change.window_tasks)} outside business hours."

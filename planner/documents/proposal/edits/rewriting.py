@@ -6,6 +6,7 @@ from difflib import SequenceMatcher
 
 from planner.documents.content.document import Document, clean_texts
 from planner.documents.proposal.edits.passages import Passage, change_passages
+from planner.documents.proposal.english.date_style import with_date_style
 from planner.documents.proposal.english.words import TOGETHER
 from planner.offers.schema import Edit, Offer
 
@@ -33,9 +34,10 @@ class Edits:
 
 
 def apply_edits(document: Document, offer: Offer) -> Document:
-    if not offer.edits:
-        return document
-    return change_passages(document, offer, Edits(offer.edits).printed_text)
+    """Return the document as it is printed: with the user's edits, in the offer's date style."""
+    if offer.edits:
+        document = change_passages(document, offer, Edits(offer.edits).printed_text)
+    return with_date_style(document, offer)
 
 
 def find_outdated(

@@ -13,7 +13,7 @@ from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.timetable import date_range
 from planner.change_plan.upgrade_summary import describe_rounds
 from planner.change_plan.work import BuildCluster, Kind, RetireHosts, VisitNode
-from planner.core.formatting import MONTHS, and_list, date, hours
+from planner.core.formatting import MONTHS, and_list, clock_time, date, hours
 from planner.core.grouping import by_key
 from planner.core.maintenance_window import WEEKDAYS
 from planner.documents.content.document import NO_BREAK
@@ -72,13 +72,13 @@ def describe_dates(tasks: Tasks) -> str:
     return date_range(min(days), max(days)) if days else "to be agreed"
 
 
-def describe_time(tasks: Tasks) -> str:
+def describe_time(tasks: Tasks, *, has_am_pm: bool) -> str:
     """Return the dates, or the weekday and the start of tasks in one maintenance window."""
     first = tasks[0]
     if not first.window or any(task.window != first.window for task in tasks):
         return describe_dates(tasks)
     day = first.starts_at.date() if first.starts_at else first.window
-    start = f", {first.starts_at:%H:%M}" if first.starts_at else ""
+    start = f", {clock_time(first.starts_at, has_am_pm=has_am_pm)}" if first.starts_at else ""
     return f"{WEEKDAYS[day.weekday()].capitalize()} {date(day)}{start}"
 
 

@@ -34,7 +34,7 @@ def work_overview(
     tasks = [task for period in periods for task in period]
     effect = describe_effect(tasks) or "We plan no downtime."
     return WorkOverview(
-        periods=tuple(map(_period, periods)),
+        periods=tuple(_period(period, proposal.offer) for period in periods),
         summary=f"The work is planned for {describe_dates(tasks)}. {effect}",
         caveats=" ".join(dict.fromkeys(filter(None, _caveats(proposal, key, tasks)))),
         support_gap=support_gap,
@@ -42,10 +42,10 @@ def work_overview(
     )
 
 
-def _period(tasks: Tasks) -> OfferedPeriod:
+def _period(tasks: Tasks, offer: Offer) -> OfferedPeriod:
     effect = describe_effect(tasks)
     return OfferedPeriod(
-        when=describe_time(tasks),
+        when=describe_time(tasks, has_am_pm=offer.has_month_first),
         work=describe_work(tasks),
         effect=effect or "None planned",
         may_stop_vms=bool(effect),
@@ -58,7 +58,7 @@ def _caveats(proposal: Proposal, key: str, tasks: Tasks) -> Iterator[str]:
     if any(not task.stops_vms and unattended_minutes(task.work, task.after) for task in tasks):
         yield "VMs may be slower while their data is copied."
     for cluster in proposal.work[key]:
-        yield from _conditions(cluster.change)
+        yield from _conditions(cluster.change, proposal.offer)
         if cluster.plan.is_change:
             yield domain_condition(cluster.change)
         elif not proposal.has_confirmed_waves:
@@ -67,12 +67,13 @@ def _caveats(proposal: Proposal, key: str, tasks: Tasks) -> Iterator[str]:
         yield f"We plan to finish the project by {date(proposal.calendar.end)}."
 
 
-def _conditions(change: ChangePlan) -> Iterator[str]:
+def _conditions(change: ChangePlan, offer: Offer) -> Iterator[str]:
     timetable = change.timetable
     if change.preparation.repairs:
         yield "The repairs must succeed before the other work starts."
     if timetable and timetable.windows:
-        yield f"We use your maintenance window ({timetable.times})."
+        times = timetable.times(has_am_pm=offer.has_month_first)
+        yield f"We use your maintenance window ({times})."
         if any(period.is_overfull for period in timetable.windows):
             yield "Some of the work needs a longer one."
     elif change.window_tasks:
