@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import asdict
 from typing import NamedTuple
 
-from planner.offers.prices import discounted, item_lines, known_sum, part_of, percent_of
+from planner.offers.prices import after_discount, item_lines, known_sum, part_of, percent_of
 from planner.offers.schema import Group, Offer, Price
 
 Costs = Mapping[str, float | None]  # cents by ``cost_key``, and percentages by ``markup_key``
@@ -56,5 +56,5 @@ def margin(offer: Offer, key: str, costs: Costs) -> Margin | None:
         if cost is not None and cents is not None and not line.is_extra:
             sales[line.group] += cents
             paid += part_of(cost, line.to_buy(key))
-    net = sum(discounted(offer, key, group, cents) for group, cents in sales.items())
+    net = sum(cents or 0 for cents in after_discount(offer, key, sales).values())
     return Margin(net - paid, net) if net or paid else None

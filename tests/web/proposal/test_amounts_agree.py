@@ -26,8 +26,10 @@ from planner.documents.word.writer import write_word
 from planner.importers.vms.files import read_inventory
 from planner.offers import offer_json
 from planner.offers.bill_of_materials import bill_of_materials
+from planner.offers.margin import cost_key, margin, marked_up, markup_key
 from planner.offers.materials import OWNED
 from planner.offers.move_costs import YEARLY
+from planner.offers.prices import total
 from planner.offers.schema import Migration, MoveCost, Payment, Price
 from planner.services import sharing
 from planner.services.offers.options import options_of
@@ -275,6 +277,31 @@ def test_workbook_results_and_formulas_add_up_in_each_option(seed):
     assert_workbook_agrees(price_workbook(prepared), Bill(offer, "A"), Bill(offer, "B"))
 
 
+@pytest.mark.parametrize("seed", range(20))
+def test_marked_up_costs_give_the_total_and_the_margin(seed):
+    chance = random.Random(seed)  # noqa: S311 - no secret
+    offer = random_offer(seed, {"A": small_plan()})
+    markups = {group: chance.choice((0, 8, 12.5, 33.333, 1000)) for group in GROUPS}
+    costs = {markup_key(group): percent for group, percent in markups.items()}
+    sold, expected, paid = [], [], 0
+    for line in offer.prices:
+        cost = exact(line.unit_price_cents) / 100
+        if line.is_extra:
+            sold.append(line)
+            expected.append(line)
+            continue
+        costs[cost_key(line)] = line.unit_price_cents
+        price = cost + share_of(cost, markups[line.group])
+        sold.append(replace(line, unit_price_cents=marked_up(line, costs)))
+        expected.append(replace(line, unit_price_cents=int(price * 100)))
+        paid += rounded(cost * exact(line.quantity["A"]))
+    bill = Bill(replace(offer, prices=tuple(expected), phases=()))
+    offer = replace(offer, prices=tuple(sold), phases=())
+
+    assert exact(total(offer, "A")) / 100 == bill.net
+    assert exact(margin(offer, "A", costs).cents) / 100 == bill.net - paid
+
+
 @pytest.mark.parametrize("seed", range(8))
 def test_printed_lines_discount_tax_and_payments_add_up(seed):
     offer, prepared = migration_proposal(seed)
@@ -411,7 +438,7 @@ def test_pages_agree_from_the_editor_to_the_order(web, client, team, alice, seed
     assert "VAT" not in re.findall(r"\w+", editor.text)  # The page holds all of the tabs.
     assert_says(text_of(editor.text))
     assert_proposal_agrees(text_of(editor.context["pages"]), bill)
-    assert_says(read(url("proposal-send")), f"USD {bill.net:,} excluding {name}")
+    assert_says(read(url("proposal-send")), f"Price excluding {name}", f"USD {bill.net:,}")
     assert_workbook_agrees(web.get(url("proposal-prices")).content, bill)
     costs = read(url("proposal-costs"))
     assert_says(costs, f"Total cost in USD, excluding {name}")
