@@ -8,9 +8,11 @@ outlive changes to the plan, so ``TaskIndex`` has to find the task that each bel
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from itertools import filterfalse
 from typing import NamedTuple
 
 from planner.core.formatting import pluralize
+from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
 from planner.core.project_dates import ProjectDates
 from planner.documents.acceptance.numbered import LETTER, numbered_tests
@@ -21,6 +23,7 @@ from planner.documents.build_steps.recovery import PREPARE_STEP
 from planner.documents.change_steps.storage_migration import BATCH_STEP, MOVE_STEP
 from planner.documents.content.document_info import Attempt
 from planner.documents.work import work_stages
+from planner.former_wording.added_steps import ADDED_BEFORE_EDITIONS, ADDED_STEPS
 from planner.former_wording.released_titles import SPLIT_FROM, SUCCESSORS, key_of_released_title
 
 DONE, SKIPPED = "done", "skipped"
@@ -135,7 +138,37 @@ def stage_progress(
             for step in stage.steps
         )
         groups.append(TaskGroup(f"{number} {stage.title}", tasks))
-    return _with_attempts(_with_former_keys(groups) if replaces_cluster(plan) else groups, attempts)
+    if replaces_cluster(plan):
+        groups = _with_former_keys(groups)
+    progress = _with_attempts(groups, attempts)
+    if plan.moves_from_hosts and not kept_hosts(plan):  # Kept hosts always had the added steps.
+        return _without_late_additions(progress)
+    return progress
+
+
+def _without_late_additions(groups: tuple[TaskGroup, ...]) -> tuple[TaskGroup, ...]:
+    """Leave out each added step whose task or project was finished before the step existed."""
+    steps = [(task, task.step) for group in groups for task in group.tasks if task.step]
+    added = ADDED_BEFORE_EDITIONS | ADDED_STEPS.keys()
+    required = [(task, step) for task, step in steps if not (step.optional or step.action in added)]
+
+    def is_late(task: Task) -> bool:
+        step = task.step
+        if step is None or step.action not in added or task.last:
+            return False
+        if step.action in ADDED_BEFORE_EDITIONS:
+            return _was_finished([other for other, _ in required], before_edition=1)
+        siblings = [other for other, its_step in required if its_step.task_key == step.task_key]
+        return _was_finished(siblings, before_edition=ADDED_STEPS[step.action])
+
+    return tuple(TaskGroup(title, tuple(filterfalse(is_late, tasks))) for title, tasks in groups)
+
+
+def _was_finished(tasks: list[Task], *, before_edition: int) -> bool:
+    if any(task.is_pending for task in tasks):
+        return False
+    editions = [attempt.edition for task in tasks for attempt in task.last.values()]
+    return bool(editions) and max(editions) < before_edition
 
 
 def _repeats_title(plan: Plan, step: Step) -> bool:
