@@ -48,10 +48,7 @@ from planner.documents.build_steps.volumes import cluster_volumes
 def new_cluster(plan: Plan, dates: ProjectDates | None) -> Iterator[BuildStage]:
     yield cable_stage(tuple(_hardware_steps(plan)))
     yield from software_stages(plan)
-    if plan.is_hyper_v_migration:
-        yield from _hyper_v_migration_stages(plan, dates)
-    else:
-        yield _vm_stage(plan, dates)
+    yield _last_stage(plan, dates)
 
 
 def software_stages(plan: Plan) -> Iterator[BuildStage]:
@@ -156,37 +153,15 @@ def _test_stage(plan: Plan) -> BuildStage:
     )
 
 
-def _hyper_v_migration_stages(plan: Plan, dates: ProjectDates | None) -> Iterator[BuildStage]:
-    yield BuildStage(
-        "Handover",
-        goal="the cluster is ready for production",
-        steps=(*share_certificates(plan), hand_over(plan)),
-    )
-    if plan.is_change:
-        yield BuildStage(
-            "Connect",
-            goal="VMs can move to the new cluster",
-            steps=tuple(prepare_replacement(plan)),
-            needs="administrator access to the old nodes",
-        )
-        return
-    yield BuildStage(
-        "Migration",
-        goal="the VMs run on the new cluster",
-        steps=(*migration_steps(plan, dated_tasks(plan, dates)), *other_site(plan)),
-        needs="administrator access to the existing hosts",
-    )
-
-
-def _vm_stage(plan: Plan, dates: ProjectDates | None) -> BuildStage:
-    steps = list(share_certificates(plan))
+def _last_stage(plan: Plan, dates: ProjectDates | None) -> BuildStage:
+    steps = tuple(share_certificates(plan))
+    if plan.is_change:  # Its waves and its handover are tasks of their own.
+        steps += tuple(prepare_replacement(plan))
+        needs = "administrator access to the old nodes"
+        return BuildStage("Connect", "VMs can move to the new cluster", steps, needs=needs)
     if plan.moves_from_hosts:
-        # A migration takes weeks, so the handover comes first. Replication must wait for the VMs.
-        steps += [
-            hand_over(plan),
-            *migration_steps(plan, dated_tasks(plan, dates)),
-            *other_site(plan),
-        ]
-    else:
-        steps += [*virtual_machines(plan), *other_site(plan), hand_over(plan)]
-    return BuildStage("VMs", goal="the cluster is in service", steps=tuple(steps))
+        steps += tuple(migration_steps(plan, dated_tasks(plan, dates)))
+        needs = "administrator access to the existing hosts"
+        return BuildStage("Migration", "the VMs run on the new cluster", steps, needs=needs)
+    steps += (*virtual_machines(plan), *other_site(plan), hand_over(plan))
+    return BuildStage("VMs", "the cluster is in service", steps)

@@ -148,7 +148,11 @@ def _after_last_wave(change: Transition) -> Iterator[Step]:
         )
     temporary = [volume for volume in built.storage.volumes if volume not in new.storage.volumes]
     for step in retire_volumes(replace(change, before=built), temporary):
-        body = (step.body[0], "Have the storage team delete its LUN.")
+        body = (
+            "Delete the test VM and its files.",
+            step.body[0],
+            "Have the storage team delete its LUN.",
+        )
         yield replace(step, title="Remove the test VM's volume", body=body)
     yield from (placed(step, change.peer) for step in place_vms(new))
     yield from finish_replication(change)

@@ -25,7 +25,7 @@ from planner.change_plan.work import (
 from planner.core.plan import Plan
 from planner.documents.build_steps.beside_cluster import printed_plan
 from planner.documents.build_steps.model import Step
-from planner.documents.build_steps.temporary_controller import remove_temporary_controller
+from planner.documents.build_steps.move import last_steps
 from planner.documents.build_steps.temporary_vlans import allow_temporary_vlans
 from planner.documents.change_steps import (
     arrays,
@@ -118,7 +118,7 @@ def procedure(plan: Plan, task: Task) -> Iterator[Step]:
     steps[position:position] = allow_temporary_vlans(vlans)
     yield from steps
     if isinstance(task.work, RetireCluster):
-        yield from remove_temporary_controller(change.overview)
+        yield from last_steps(change.after, change.overview)
 
 
 def rollback(plan: Plan, task: Task) -> Iterator[Step]:
