@@ -7,6 +7,7 @@ from planner.change_plan.work import ExtendVolumes, SetWitness
 from planner.core.added_parts import increase
 from planner.core.hosted_arrays import hosted_arrays
 from planner.core.plan import Plan
+from planner.core.witness import is_useless
 from planner.rules.checks.storage.space import nearly_full_volumes
 
 URGENT = "This comes first, because a volume is running out of space and nothing has to be bought."
@@ -28,7 +29,7 @@ def is_urgent(states: States, operation: Operation) -> bool:
 
 
 def adds_missing_witness(operation: Operation) -> bool:
-    return isinstance(operation.work, SetWitness) and operation.work.old.type == "none"
+    return isinstance(operation.work, SetWitness) and is_useless(operation.work.old)
 
 
 def _full_volumes(today: Plan) -> set[str]:
