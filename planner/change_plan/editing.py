@@ -140,7 +140,7 @@ def with_suggestions(work: OwnWork) -> OwnWork:
 
 
 def with_full_validation(work: OwnWork, *, is_selected: bool) -> OwnWork:
-    """Include or leave out the validation of the disks in use, in a migration with kept hosts."""
+    """Include or leave out the validation of the disks in use."""
     edit = find_edit(work, ONLY_SPARE_LUN.name)
     reason = None if is_selected else edit.omitted_because or ONLY_SPARE_LUN.omitted_because
     return with_edit(work, replace(edit, title=ONLY_SPARE_LUN.title, omitted_because=reason))

@@ -2,7 +2,6 @@
 
 from typing import Any
 
-from planner.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.states import running_only
@@ -32,8 +31,6 @@ def migration_context(plan: Plan, change: ChangePlan, task: Task) -> dict[str, A
     members = [member for wave in change.vm_moves for member in wave.members]
     method = chosen_method(plan)
     return {
-        "validation": change.full_validation or change.omitted_validation,
-        "usual_omission": ONLY_SPARE_LUN.omitted_because,
         "method": METHODS[method],
         "fallback_count": sum(member.method != method for member in members),
         "is_from_vmware": source_platform(plan) == "vmware",

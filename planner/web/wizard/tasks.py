@@ -81,6 +81,7 @@ def tasks_context(request: PageRequest, opened: OpenedPlan) -> dict[str, Any]:
         context["rollback_deadline"] = work.rollback_deadline(task)
     return context | {
         **_drawing_context(plan, work, task),
+        "validation": work.full_validation or work.omitted_validation,
         "wait_statements": wait_statements(work),
         "task_groups": list(shortened_groups(task_groups(plan, work, dates), hidden, task)),
         "done_tasks": done_tasks(opened.row, plan, work),
