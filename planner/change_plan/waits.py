@@ -23,7 +23,7 @@ class Trial:
 
     @property
     def description(self) -> str:
-        noun = "rollback period" if self.days_after_waves else "trial"
+        noun = "rollback period" if self.days_after_waves or self.wave_number else "trial"
         return f"{noun} of {self.length}"
 
 
@@ -61,10 +61,12 @@ def planned_trials(change: ChangePlan) -> tuple[Trial, ...]:
     for task in change.tasks:
         if task.kind == "raise_functional_level":
             trials.append(Trial(task.number, 3, "a few days"))
-        elif isinstance(task.work, ReuseHost) and (days := task.work.rollback_days):
-            ended = task.work.ends_rollback_of
-            last_wave = max(wave.number for wave in change.waves if wave.key in ended)
-            trials.append(Trial(task.number, 0, pluralize(days, "day"), days, last_wave))
+        elif isinstance(task.work, ReuseHost) and task.work.wait:
+            work = task.work
+            last = max(wave.number for wave in change.waves if wave.key in work.ends_rollback_of)
+            trials.append(
+                Trial(task.number, work.business_days, work.wait, work.rollback_days, last)
+            )
         elif isinstance(task.work, RetireHosts | EnableCompatibility):
             if days := task.work.rollback_days:
                 trials.append(Trial(task.number, 0, pluralize(days, "day"), days_after_waves=days))

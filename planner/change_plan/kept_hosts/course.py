@@ -18,7 +18,7 @@ from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
 from planner.schema import Witness
-from planner.vm_moves.choices import rollback_days
+from planner.vm_moves.choices import choices_of, rollback_days
 
 MAX_NAMES = 4
 
@@ -108,6 +108,7 @@ class Course:
         state.join(host)
         before, self._cluster = self._cluster, cluster_of(site.plan, state.nodes)
         has_witness = site.plan.quorum.witness.type not in (None, "none")
+        business_days = self._business_days_after(ended)
         work = ReuseHost(
             node=site.kept[host],
             setup=self._cluster,
@@ -119,11 +120,24 @@ class Course:
             is_last_host=not state.hosts,
             ends_full_rollback=self._can_all_return and bool(ended),
             ends_rollback_of=ended,
-            rollback_days=rollback_days(site.plan) if ended else 0,
+            rollback_days=rollback_days(site.plan) if ended and business_days is None else 0,
+            business_days=business_days or 0,
             retired_vms=emptying.retired_vms,
         )
         self._can_all_return = self._can_all_return and not ended
         self.turns.append(Turn(site.key_of(host), work, sides))
+
+    def _business_days_after(self, wave_keys: tuple[str, ...]) -> int | None:
+        """Return the short wait if it applies, which is only after Hyper-V's live migration."""
+        choices = choices_of(self.site.plan)
+        works = [turn.work for turn in self.turns if turn.key in wave_keys]
+        waves = [work for work in works if isinstance(work, MoveVms)]
+        are_live = not any(wave.needs_shutdown or wave.keeps_source for wave in waves)
+        return (
+            choices.kept_host_wait_days
+            if waves and are_live and choices.rollback_days is None
+            else None
+        )
 
     def _erase(self, host: str) -> Emptying:
         emptying = self._state.emptying(host)

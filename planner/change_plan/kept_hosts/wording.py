@@ -46,8 +46,8 @@ def _reuse(work: ReuseHost, after: Plan) -> Wording:
     if work.sets_witness:
         actions.append("set the witness")
     summary = and_list(actions)
-    if work.rollback_days:
-        summary = f"after a rollback period of {pluralize(work.rollback_days, 'day')}, {summary}"
+    if work.wait:
+        summary = f"after a rollback period of {work.wait}, {summary}"
     return Wording(
         f"Turn {host} into {'a node' if keeps_name(host, node) else node}",
         f"{summary[0].upper()}{summary[1:]}.",

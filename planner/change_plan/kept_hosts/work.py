@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from planner.change_plan.kept_hosts.sides import Sides
 from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.work import AddNode, ChangeSettings, Validate, Work
+from planner.core.formatting import pluralize
 from planner.core.plan import Plan
 from planner.schema import Node, OldHost
 
@@ -48,7 +49,15 @@ class ReuseHost(AddNode):
     ends_full_rollback: bool = False  # From now on, the VMs can no longer all return.
     ends_rollback_of: tuple[str, ...] = ()
     rollback_days: int = 0
+    business_days: int = 0  # the shorter wait after live waves, instead of ``rollback_days``
     retired_vms: tuple[str, ...] = ()
+
+    @property
+    def wait(self) -> str:
+        """Return the length of the rollback period, such as "7 days", or "" without one."""
+        if self.business_days:
+            return pluralize(self.business_days, "whole business day")
+        return pluralize(self.rollback_days, "day") if self.rollback_days else ""
 
     @property
     def cluster_after(self) -> Plan:

@@ -52,12 +52,14 @@ def worded_for_hosts(task: Task) -> Task:
     match task.work:
         case InstallSwitches():
             return replace(task, summary="Mount, configure and link each new switch.")
-        case BuildCluster() if task.sides:
-            return worded_build(task, task.sides)
-        case BuildCluster():
+        case BuildCluster() as work:
             nodes = pluralize(len(plan.nodes), "node") if plan.nodes else "the nodes"
             summary = f"Install {nodes}, and test the cluster before any VM moves."
-            return replace(task, summary=summary, way_back="Keep using the existing hosts.")
+            task = replace(task, summary=summary, way_back="Keep using the existing hosts.")
+            if task.sides:
+                task = worded_build(task, task.sides)
+            setup = " Then prepare the first wave." if work.setup_hours else ""
+            return replace(task, summary=task.summary + setup)
         case MoveVms() as wave:
             vms = describe_vms(plan, wave.vms, MAX_NAMES_IN_SUMMARY) or "the VMs"
             summary = f"{'Migrate' if wave.needs_shutdown else 'Live migrate'} {vms}."

@@ -65,7 +65,7 @@ def _prepare(plan: Plan) -> Step:
             "before the build"
         )
     actions = [
-        "" if plan.is_change else "Back up the VMs, and test a restore.",
+        "" if plan.is_change else "Have the client back up the VMs, and test a restore.",
         "Delete checkpoints, wait for them to merge, and eject ISO files.",
         "Note each guest's IP settings. A dynamic MAC address can change at the next start, so "
         "make it static at the next shutdown of any guest that depends on it, such as Linux.",

@@ -5,8 +5,9 @@ from dataclasses import replace
 from django import forms
 
 from planner.core.formatting import plain_text
+from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan, with_migration
-from planner.core.quantities import ROLLBACK_DAYS, VM_COUNT
+from planner.core.quantities import ROLLBACK_DAYS, SETUP_HOURS, VM_COUNT
 from planner.vm_moves.choices import (
     choices_of,
     chosen_method,
@@ -40,6 +41,18 @@ class MigrationForm(TaskForm):
     max_vms_per_wave = ParsedField(
         read=read_count(VM_COUNT), label="Maximum VMs per wave", required=False
     )
+    setup_hours = ParsedField(
+        read=read_count(SETUP_HOURS),
+        label="Hours to prepare the first wave",
+        required=False,
+        help_text="The build task and its price include them.",
+    )
+    kept_host_wait_days = ParsedField(
+        read=read_count(replace(ROLLBACK_DAYS, example=1)),
+        label="Business days before a kept host is erased",
+        required=False,
+        help_text="It applies to a host that is emptied live, unless you enter a rollback period.",
+    )
     rollback_days = ParsedField(
         read=read_count(ROLLBACK_DAYS),
         label="Rollback period in days",
@@ -58,6 +71,8 @@ class MigrationForm(TaskForm):
             method=chosen_method(self.plan),
             max_vms_per_wave=plain_text(choices.max_vms_per_wave),
             rollback_days=plain_text(choices.rollback_days),
+            setup_hours=plain_text(choices.setup_hours),
+            kept_host_wait_days=plain_text(choices.kept_host_wait_days),
             vmware_ends_on=choices.vmware_ends_on,
         )
         self.fields["method"] = forms.ChoiceField(
@@ -78,6 +93,8 @@ class MigrationForm(TaskForm):
         )
         if source_platform(self.plan) != "vmware" and not choices.vmware_ends_on:
             del self.fields["vmware_ends_on"]
+        if source_platform(self.plan) != "hyper_v" or not kept_hosts(self.plan):
+            del self.fields["kept_host_wait_days"]
 
     def clean(self) -> None:
         if self.work.waves and {"method", "max_vms_per_wave"} & set(self.changed_data):
@@ -92,6 +109,9 @@ class MigrationForm(TaskForm):
             rollback_days=values["rollback_days"],
             vmware_ends_on=last_day.isoformat() if last_day else None,
         )
+        for name in ("setup_hours", "kept_host_wait_days"):
+            if name in self.fields and name in self.data:  # An older page lacks these fields.
+                choices = replace(choices, **{name: values[name]})
         if "method" in self.changed_data:  # The default keeps following the source platform.
             choices = replace(choices, method=values["method"])
         return with_migration(plan, choices)

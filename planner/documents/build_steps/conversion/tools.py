@@ -52,6 +52,22 @@ def fixed_disk_note(plan: Plan, method: Method) -> str:
     )
 
 
+def set_up(plan: Plan, methods: Collection[Method]) -> Iterator[str]:
+    """Yield what each tool needs once, before the first wave."""
+    if any(may_run_from_backup(plan, method) for method in methods):
+        yield "Add the new cluster to the backup software."
+    if "scvmm" in methods:
+        yield (
+            "Add the new cluster, vCenter and then the ESXi hosts to Virtual Machine Manager "
+            "(VMM), with Run As accounts."
+        )
+    if "wac" in methods:
+        yield (
+            "Install the VM Conversion extension, PowerCLI, VMware VDDK 8.0.3 and the Visual C++ "
+            "runtimes on the Windows Admin Center gateway."
+        )
+
+
 def before_cutover(plan: Plan, methods: Collection[Method]) -> Iterator[Step]:
     if any(may_run_from_backup(plan, method) for method in methods):
         is_converted = source_platform(plan) != "hyper_v"
@@ -60,7 +76,7 @@ def before_cutover(plan: Plan, methods: Collection[Method]) -> Iterator[Step]:
             TOOL,
             key="rehearse-instant-recovery",
             how=(
-                "Before the first wave, add the new cluster to the backup software.",
+                "This is the client's work, which takes place before the wave's window.",
                 "With Veeam, Linux VMs must mount their file systems by UUID. Their recovery uses "
                 "a helper appliance, which the backup server must be able to reach."
                 if possible_linux_vms(plan) and is_converted
@@ -81,8 +97,6 @@ def before_cutover(plan: Plan, methods: Collection[Method]) -> Iterator[Step]:
             TOOL,
             key="prepare-vmm",
             how=(
-                "Before the first wave, add the new cluster, vCenter and then the ESXi hosts to "
-                "Virtual Machine Manager (VMM), with Run As accounts.",
                 "Move any VM off vSAN and IDE disks, which VMM cannot convert.",
                 "To keep data disks online, run Set-StorageSetting -NewDiskPolicy OnlineAll in "
                 "each Windows guest that has the cmdlet and no shared disks.",
@@ -95,8 +109,6 @@ def before_cutover(plan: Plan, methods: Collection[Method]) -> Iterator[Step]:
             TOOL,
             key="synchronize-vms",
             how=(
-                "Before the first wave, install the VM Conversion extension, PowerCLI, VMware "
-                "VDDK 8.0.3 and the Visual C++ runtimes on the Windows Admin Center gateway.",
                 "Enable Changed Block Tracking, and leave VMware Tools running until the cutover.",
                 "Synchronize up to 10 VMs at a time to cluster storage, where they take up space "
                 f"from then on. {' '.join(disk_notes(plan))}",

@@ -5,7 +5,6 @@ from dataclasses import replace
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
-from planner.core.formatting import pluralize
 from planner.core.kept_hosts import keeps_name, needs_boot_drives
 from planner.core.plan import Plan
 from planner.documents.build_steps.hosts import install_server_parts
@@ -70,11 +69,9 @@ def _approval_actions(
     yield Caution(f"Everything on {work.host.name} will be lost. {task.risk}".rstrip())
     if isinstance(work, ReuseHost) and work.ends_rollback_of:
         wait = "Wait until the client has accepted every VM that has been migrated"
-        if work.rollback_days:
+        if work.wait:
             last = [wave for wave in change.waves if wave.key in work.ends_rollback_of][-1]
-            wait += (
-                f", and for at least {pluralize(work.rollback_days, 'day')} after “{last.title}”"
-            )
+            wait += f", and for at least {work.wait} after “{last.title}”"
         yield f"{wait}."
     yield (
         f"Check that every VM that has run on {work.host.name} has a backup from where it runs "

@@ -1,0 +1,114 @@
+"""New plans store their defaults as values, and plans without those values keep their tasks."""
+
+from dataclasses import replace
+from datetime import date
+from functools import cache
+
+import pytest
+
+import clusterwright
+from planner.change_plan import ProjectDates, change_plan, dated_tasks
+from planner.change_plan.kept_hosts.work import ReuseHost
+from planner.change_plan.work import SetTemporaryWitness
+from planner.core.paths import with_value
+from planner.documents.build_steps import steps
+from planner.documents.proposal.build_days import build_days
+from planner.offers.clauses import Clause
+from planner.offers.schema import Phase
+from planner.schema import MaintenanceWindow
+from tests.support.kept_hosts import one_kept_host, three_esxi_hosts
+from tests.support.running import running_cluster
+
+MARCH = ProjectDates(date(2027, 3, 1))
+
+
+@cache
+def new_servers(scenario="hyper_v_migration"):
+    return clusterwright.quick_start({"scenario": scenario, "nodes": 2, "vms": "6 x 2/8/100"})
+
+
+def task_of(plan, kind):
+    return next(task for task in change_plan(plan).tasks if task.kind == kind)
+
+
+@pytest.mark.parametrize(
+    "make", [new_servers, one_kept_host, lambda: new_servers("vmware_migration")]
+)
+def test_first_wave_is_prepared_in_the_build_task_and_its_price(make):
+    plan = make()
+    stored = with_value(plan, "migration/setup_hours", None)
+
+    def task_key_of_preparation(plan):
+        all_steps = (step for stage in steps(plan) for step in stage.steps)
+        return next(step.task_key for step in all_steps if step.key == "prepare-migration")
+
+    build, former_build = task_of(plan, "build_cluster"), task_of(stored, "build_cluster")
+    phase = Phase(name=Clause.BUILD.value)
+    assert build.minutes - former_build.minutes == 240
+    assert build_days(phase, plan) > build_days(phase, stored)
+    assert (task_key_of_preparation(plan), task_key_of_preparation(stored)) == (build.key, "")
+
+
+def days_to_erasure(plan):
+    change = dated_tasks(plan, MARCH)
+    erasure = next(task for task in change.tasks if isinstance(task.work, ReuseHost))
+    return change.waves[-1].ends_on, erasure.starts_on
+
+
+def test_host_that_is_emptied_live_waits_for_one_whole_business_day():
+    saturdays = MaintenanceWindow(days=("saturday",), starts="08:00", hours=10, holds_all_work=True)
+    last_wave, erasure = days_to_erasure(one_kept_host())
+    working_days = [
+        day
+        for day in range(last_wave.toordinal() + 1, erasure.toordinal())
+        if day % 7 not in (0, 6)
+    ]
+
+    assert len(working_days) == 1
+    assert days_to_erasure(with_value(one_kept_host(), "work/window", saturdays))[1] > erasure
+
+
+@pytest.mark.parametrize(
+    ("path", "value", "days"),
+    [
+        ("migration/kept_host_wait_days", None, 7),  # as in a stored plan
+        ("migration/rollback_days", 10, 10),
+        ("migration/method", "backup", 7),
+    ],
+)
+def test_other_hosts_keep_their_rollback_period(path, value, days):
+    last_wave, erasure = days_to_erasure(with_value(one_kept_host(), path, value))
+
+    assert (erasure - last_wave).days > days
+
+
+def test_esxi_hosts_get_no_shorter_wait():
+    assert three_esxi_hosts().migration.kept_host_wait_days is None
+
+
+def test_added_node_validates_on_a_spare_lun_unless_the_outage_is_chosen():
+    plan = clusterwright.changes(running_cluster(), add_nodes=1).plan
+    chosen = replace(plan, work=replace(plan.work, edits=()))
+
+    assert change_plan(plan).downtime == "none"
+    assert task_of(plan, "validate").work.tests_storage
+    assert change_plan(chosen).full_validation.stops_vms
+
+
+@pytest.mark.parametrize(("is_on_cluster", "is_replaced"), [("yes", True), ("no", False)])
+def test_witness_share_on_the_cluster_is_replaced_before_the_delivery(is_on_cluster, is_replaced):
+    today = running_cluster(
+        storage="iSCSI, 6 TB, 1 controller",
+        array_free="2 TB",
+        witness="file share",
+        witness_on_cluster=is_on_cluster,
+    )
+    plan = clusterwright.changes(today, recommended=True, replace=["array"]).plan
+
+    temporary = [
+        task for task in change_plan(plan).tasks if isinstance(task.work, SetTemporaryWitness)
+    ]
+
+    assert [(task.is_urgent, task.needs_delivery) for task in temporary] == [
+        (True, False)
+    ] * is_replaced
