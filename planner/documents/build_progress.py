@@ -17,13 +17,13 @@ from planner.core.plan import Plan
 from planner.core.project_dates import ProjectDates
 from planner.documents.acceptance.numbered import LETTER, numbered_tests
 from planner.documents.build_steps import BUILD_LETTER, BuildStage, Step
+from planner.documents.build_steps.added_steps import ADDED_BEFORE_EDITIONS, ADDED_STEPS
 from planner.documents.build_steps.beside_cluster import built_plan, replaces_cluster
 from planner.documents.build_steps.own_steps import logged_title
 from planner.documents.build_steps.recovery import PREPARE_STEP
 from planner.documents.change_steps.storage_migration import BATCH_STEP, MOVE_STEP
 from planner.documents.content.document_info import Attempt
 from planner.documents.work import work_stages
-from planner.former_wording.added_steps import ADDED_BEFORE_EDITIONS, ADDED_STEPS
 from planner.former_wording.released_titles import SPLIT_FROM, SUCCESSORS, key_of_released_title
 
 DONE, SKIPPED = "done", "skipped"
