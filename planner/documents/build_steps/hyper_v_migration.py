@@ -11,7 +11,7 @@ from planner.documents.build_steps.model import DESK, Step, once, run
 from planner.documents.build_steps.name_lists import awaits_nodes
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.vmm import add_to_vmm
-from planner.documents.build_steps.waves import access
+from planner.documents.build_steps.waves import access, attached_disks
 from planner.documents.build_steps.waves.methods import uses_move_vm
 from planner.documents.build_steps.waves.route import Route, existing_hosts
 from planner.documents.build_steps.waves.standalone import route_from_hosts
@@ -20,6 +20,10 @@ from planner.vm_moves.choices import wanted_methods
 
 FIRST_STEP = "prepare-migration"
 RETIRE_HOSTS = "retire-hyper-v-hosts"
+COPY_SCRIPTS = (
+    "Copy the build kit's waves folder to each existing host and new node, and run the waves' "
+    "scripts from there. Its README.txt explains how to allow them, or paste them instead."
+)
 OUTSIDE_CONTROLLER = "Check that a domain controller will keep running outside the cluster."
 
 
@@ -74,6 +78,7 @@ def _prepare(plan: Plan) -> Step:
         "Enter its path in the values file, and copy that to the new nodes."
         if plan.baseline and not is_2008r2(plan.baseline)
         else "",
+        COPY_SCRIPTS if Route(plan.baseline, plan, name=None).has_cmdlets else "",
         "Keep the new nodes from installing updates and restarting during a wave.",
     ]
     if keeps_controller_outside(plan) and not plan.is_change:
@@ -109,6 +114,12 @@ def check_vms(route: Route) -> Step:
         "(DiskNumber), a virtual HBA or a host device must be off while it moves. If the "
         f"plan does not provide for that, agree on a window, and leave it for {wave}."
     )
+    if route.has_cmdlets:
+        how.append(
+            f"For such a VM, the kit has the scripts {attached_disks.DETACH} and "
+            f"{attached_disks.ATTACH}, to run before and after it moves. Each begins with its "
+            "instructions."
+        )
     if can_import(replace(route.new, baseline=route.old)) and at_least(
         route.new.oldest_version, "2022"
     ):

@@ -7,7 +7,6 @@ from planner.analysis.connections.port_numbers import with_port_numbers
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.work import ExtendVolumes, InstallArray, InstallSwitches
 from planner.documents.build_steps.beside_cluster import built_plan
-from planner.documents.build_steps.command_line import OMIT, command
 from planner.documents.build_steps.guesses import blank_label, guess
 from planner.documents.build_steps.model import Step, as_unit, once
 from planner.documents.build_steps.plan_terms import volume_folder
@@ -53,7 +52,7 @@ def install_array(change: Transition, work: InstallArray) -> Iterator[Step]:
     )
 
 
-def _route(change: Transition, wave: MoveVms) -> Route:
+def wave_route(change: Transition, wave: MoveVms) -> Route:
     is_exported = wave.cause == "domain"
     keeps_files = bool(wave.volumes) or (wave.keeps_files and not is_exported)
     return Route(change.before, change.after, wave.name, keeps_files, bool(wave.volumes))
@@ -61,9 +60,8 @@ def _route(change: Transition, wave: MoveVms) -> Route:
 
 def move_vms(change: Transition, wave: MoveVms) -> Iterator[Step]:
     """Yield a wave's steps. ``change`` leads from the old cluster to the new one."""
-    route = _route(change, wave)
+    route = wave_route(change, wave)
     waves = change.overview.vm_moves
-    copies = [other for other in waves if not other.volumes]
     yield from retire_vms(change, wave.retired_vms)
     if not route.has_cmdlets:
         vms = change.overview.describe_wave(wave) or "every VM"
@@ -73,7 +71,7 @@ def move_vms(change: Transition, wave: MoveVms) -> Iterator[Step]:
             yield from hand_over_volumes(route, change.before, wave)
         else:
             yield _record(change, route, wave)
-            yield from transfer_steps(route, wave, is_last=wave == copies[-1])
+            yield from transfer_steps(route, wave)
         yield arrival.add_roles(route)
     yield arrival.accept(are_recreated=wave.recreates)
     yield from check_replication(change, wave)
@@ -94,8 +92,8 @@ def move_back(change: Transition, wave: MoveVms) -> Iterator[Step]:
 
 
 def _return_vms(change: Transition, wave: MoveVms) -> Iterator[Step]:
-    route = _route(change, wave)
-    back = replace(route, old=change.after, new=change.before)
+    route = wave_route(change, wave)
+    back = route.reversed(change.before)
     if wave.volumes and route.has_cmdlets:
         yield from hand_back_volumes(route, change.before)
     elif uses_move_vm(wave):
@@ -117,8 +115,8 @@ def _record(change: Transition, route: Route, wave: MoveVms) -> Step:
         marked = [marked_by_name[name] for name in names]
         destination = f" for {volume}" if volume else ""
         label = f"VMs of task {number}{destination}"
-        folder = OMIT if route.keeps_files else volume_folder(route.new, volume)
-        calls.append(command("RecordVMs", Folder=folder, Names=vm_list(marked, label)))
+        folder = volume_folder(route.new, volume)
+        calls.append({records.DESTINATION: folder, records.VM_NAMES: vm_list(marked, label)})
         if any(map(blank_label, marked)):
             unnamed.append(change.overview.describe_vms(names) + destination)
     choice = f"Choose {'; '.join(unnamed)}." if unnamed else ""

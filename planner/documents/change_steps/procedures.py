@@ -104,7 +104,7 @@ def procedure(plan: Plan, task: Task) -> Iterator[Step]:
     write = PROCEDURES[task.kind]
     if write is None:
         return
-    change = _transition(plan, task)
+    change = transition(plan, task)
     if isinstance(task.work, MoveDomain):
         yield domain_move.prepare_move(change, task.work)
     if isinstance(task.work, Reconnect):
@@ -124,7 +124,7 @@ def procedure(plan: Plan, task: Task) -> Iterator[Step]:
 def rollback(plan: Plan, task: Task) -> Iterator[Step]:
     if not task.is_reversible:
         return
-    change = _transition(plan, task).reversed()
+    change = transition(plan, task).reversed()
     match task.work:
         case VisitNode() as visit:
             yield from _with_downtime(task, change, node_visit.visit_node(change, visit))
@@ -149,7 +149,7 @@ def _with_downtime(task: Task, change: Transition, steps: Iterable[Step]) -> tup
     return stop_vms(change, task), *work, start_vms(change)
 
 
-def _transition(plan: Plan, task: Task) -> Transition:
+def transition(plan: Plan, task: Task) -> Transition:
     if isinstance(
         task.work, InstallSwitches | InstallArray | AddReplicaBroker | MoveVms | RetireCluster
     ):

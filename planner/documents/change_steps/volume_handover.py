@@ -1,13 +1,12 @@
 """Steps that hand LUNs over to a new cluster with their VMs, without copying or formatting them."""
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from planner.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.core.plan import Plan
-from planner.documents.build_steps.command_line import Code, block, literal
-from planner.documents.build_steps.model import Step, as_unit, once, run
+from planner.documents.build_steps.command_line import Code, block
+from planner.documents.build_steps.model import Step, once, run
 from planner.documents.build_steps.plan_terms import disk_name
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves import arrival, records, rollback, transfer
@@ -46,7 +45,7 @@ def hand_over_volumes(route: Route, old: Plan, wave: MoveVms) -> Iterator[Step]:
 
 def hand_back_volumes(route: Route, old: Plan) -> Iterator[Step]:
     """Yield the handover in reverse. The old nodes still have the VMs registered."""
-    back = replace(route, old=route.new, new=old)
+    back = route.reversed(old)
     yield rollback.stop_new_vms(
         back,
         "If the handover stopped partway, start at the step that undoes the last one you did.",
@@ -73,7 +72,7 @@ def _move_luns(route: Route, source: Plan, giver: str, taker: str) -> Iterator[S
     yield on(
         source.nodes,
         "Confirm that the LUNs are gone",
-        as_unit(*route.select_wave, RESCAN, *_for_each_volume(FIND_DISK, still_mapped)),
+        route.script("Check-LUNs-gone", RESCAN, *_for_each_volume(FIND_DISK, still_mapped)),
         key="check-luns-gone",
         expected="No node reports an error.",
     )
@@ -162,14 +161,16 @@ def _record(route: Route, old: Plan, wave: MoveVms) -> Step:
         "password ready."
         if any(volume.bitlocker for volume, _ in wave.volumes)
         else "",
-        records.define_recorder(route, with_hardware=wave.recreates),
-        as_unit(
-            f"$csvNames = {literal(names, 'volume')}",
+        route.script(
+            "Record-VMs-and-hardware" if wave.recreates else "Record-VMs",
+            *records.define_recorder(route, with_hardware=wave.recreates),
+            "$csvNames = <volumes>",
             *block("$volumes = foreach ($name in $csvNames)", describe_volume),
             *record_vms,
             f"Export-Clixml -InputObject $volumes -LiteralPath {VOLUME_FILE}",
             "$volumes | Format-List",
             lead="Record the volumes, and every VM that has files on them.",
+            calls=[{"volumes": names}],
         ),
         "Give the storage team each UniqueId. Do not hand over a ReFS volume, which the newer "
         "Windows can upgrade permanently. Have the plan changed to copy its VMs instead.",
@@ -189,8 +190,8 @@ def _remove_volumes(route: Route, giver: str) -> Step:
     )
     return route.on_old(
         f"Remove the volumes from the {giver} cluster",
-        as_unit(
-            *route.select_wave,
+        route.script(
+            "Remove-volumes",
             READ_VOLUMES,
             *require_unused,
             *for_each(
@@ -206,7 +207,7 @@ def _remove_volumes(route: Route, giver: str) -> Step:
                     ["Remove-ClusterResource -Name $name -Force"],
                 ),
             ),
-            lead="Remove them. The commands erase nothing, and stop if a VM still uses one.",
+            lead="Remove them. The script erases nothing, and stops if a VM still uses one.",
         ),
         key="release-volumes",
         expected="All other VMs are running. The wave's VMs may now show as Off-Critical.",
@@ -226,8 +227,8 @@ def _add_volumes(route: Route, taker: str) -> Step:
     return route.on_new(
         f"Add the volumes to the {taker} cluster",
         Caution("These disks hold the VMs. Never initialize, format or validate them."),
-        as_unit(
-            *route.select_wave,
+        route.script(
+            "Add-volumes",
             *_for_each_volume(
                 _select_resource(taker),
                 FIND_DISK,
@@ -244,7 +245,7 @@ def _add_volumes(route: Route, taker: str) -> Step:
             ),
             lead="Add each volume with its former folder, which its VMs refer to.",
         ),
-        "If a disk is still reserved, run Clear-ClusterDiskReservation -Disk $disk.Number, and "
+        "If a disk is still reserved, run Clear-ClusterDiskReservation -Disk with its number, and "
         "try again. Never do that while the other cluster can reach it.",
         key="adopt-volumes",
         expected="Each volume is Online, and its folder shows the VMs' files.",

@@ -1,7 +1,7 @@
 """Steps that move a wave of VMs to a new cluster, from an old one or from standalone hosts.
 
 The first step saves a *record* of each VM in the wave's folder on a file share. The later steps
-read those records on either side, so their commands are the same for every wave, and skip what is
+read those records on either side, so their scripts are the same for every wave, and skip what is
 already done when they are run again.
 
 A VM's name may contain any character, so it is only compared, and never used as a path or a

@@ -6,17 +6,22 @@ from planner.change_plan.confirmations import ALL_VMS
 from planner.core.plan import at_least
 from planner.documents.build_steps import processor_mode
 from planner.documents.build_steps.command_line import Code, block
-from planner.documents.build_steps.model import DESK, Step, as_unit, once
+from planner.documents.build_steps.model import DESK, Step, once
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.route import CHOOSE_NODE, Route
 from planner.documents.build_steps.waves.transfer import ONE_COPY, VM_FOLDER
 from planner.vm_moves.choices import choices_of
 
+ADD_ROLES = "cluster-migrated-vms"
 FIND_VM = f"$vm = {ALL_VMS} | Where-Object {{ $_.Name -eq $record.Name }}"
 SKIP_EXISTING = (FIND_VM, "if ($vm) { continue }")
 ADD_DISK = (
     '$vm | Add-VMHardDiskDrive -Path $path -ControllerType "$($disk.ControllerType)" '
     "-ControllerNumber $disk.ControllerNumber -ControllerLocation $disk.ControllerLocation"
+)
+EXEMPT_ADVICE = (
+    f"For ExemptVMs, list the VMs with {processor_mode.NEW_GUESTS}, or write @() if there are "
+    "none. These guests may not start with the minimum processor feature set."
 )
 
 
@@ -24,8 +29,8 @@ def register(route: Route) -> Step:
     folder = "$record.Source" if route.keeps_files else VM_FOLDER
     return route.on_new(
         "Register the VMs",
-        as_unit(
-            *route.select_wave,
+        route.script(
+            "Register-VMs",
             *route.for_each_record(
                 *SKIP_EXISTING,
                 f"$folder = {folder}",
@@ -38,7 +43,7 @@ def register(route: Route) -> Step:
             ),
             lead="Register each VM where its files are. It keeps its ID and its settings.",
         ),
-        "If an import fails, Compare-VM -Path $path reports why.",
+        "If an import fails, run Compare-VM -Path with the VM's configuration file to see why.",
         key="import-source-vms",
         expected="Hyper-V Manager lists each VM on this node.",
     )
@@ -47,8 +52,8 @@ def register(route: Route) -> Step:
 def recreate(route: Route) -> Step:
     return route.on_new(
         "Create the VMs from their disks",
-        as_unit(
-            *route.select_wave,
+        route.script(
+            "Recreate-VMs",
             *route.for_each_record(
                 *SKIP_EXISTING,
                 *_create_vm(route),
@@ -57,7 +62,7 @@ def recreate(route: Route) -> Step:
                 "$vm | Set-VM -NewVMName $record.Name",
             ),
             lead="Create each VM with its recorded hardware. After an error, delete the unfinished "
-            "new VM, which leaves its disks, and run the commands again.",
+            "new VM, which leaves its disks, and run the script again.",
         ),
         "Copy any other settings manually, such as VLAN trunks and legacy network adapters. A "
         "generation 2 Linux guest may need its boot entry repaired.",
@@ -168,9 +173,9 @@ def add_roles(route: Route) -> Step:
         )
     return route.on_new(
         "Make the VMs highly available",
-        processor_mode.EXEMPT_ADVICE if compatibility else "",
-        as_unit(
-            *route.select_wave,
+        EXEMPT_ADVICE if compatibility else "",
+        route.script(
+            "Add-roles",
             *([processor_mode.SELECT_EXEMPT] if compatibility else ()),
             "$nodes = (Get-ClusterNode).Name",
             *route.for_each_record(
@@ -187,7 +192,7 @@ def add_roles(route: Route) -> Step:
             lead="Add any missing roles, and start any VM that was shut down for the migration.",
         ),
         settings,
-        key="cluster-migrated-vms",
+        key=ADD_ROLES,
         expected="Every VM has arrived, and each one that ran before is running.",
     )
 

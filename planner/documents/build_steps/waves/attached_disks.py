@@ -1,13 +1,14 @@
 """Steps for shared virtual disks, LUNs and host devices, which do not move with their VMs."""
 
 from planner.documents.build_steps.command_line import Code, block
-from planner.documents.build_steps.model import Step, as_unit
+from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.arrival import ADD_DISK, FIND_VM
 from planner.documents.build_steps.waves.route import Route
 from planner.documents.build_steps.waves.transfer import REQUIRE_OFF, reach_target
 from planner.documents.content.steps import Caution
 
+DETACH, ATTACH = "Detach-shared-disks", "Attach-shared-disks"
 FOLDER = "<new folder for shared disks>"
 
 
@@ -34,8 +35,8 @@ def detach(route: Route) -> Step:
         Caution("Shut down any VM that has one. All VMs that share a disk must move in this wave."),
         "Note each pass-through disk, virtual HBA (with its addresses) and host "
         "device, and remove it from its VM. Remove pass-through disks from any cluster too.",
-        as_unit(
-            *route.select_wave,
+        route.script(
+            DETACH,
             *route.for_each_old_vm(
                 "if (-not $record.Shared) { continue }",
                 REQUIRE_OFF,
@@ -43,7 +44,7 @@ def detach(route: Route) -> Step:
                 "Remove-VMHardDiskDrive",
             ),
             *(() if route.keeps_files else copy),
-            lead="If VMs share virtual disks, run these commands. The original files remain.",
+            lead="Run this script for any shared virtual disks. The original files remain.",
         ),
         key="detach-disks",
         expected="Each VM has only its own virtual disks. A rollback must attach the rest again.",
@@ -63,8 +64,8 @@ def attach(route: Route) -> Step:
     )
     return route.on_new(
         "Attach any shared disks, LUNs and devices",
-        as_unit(
-            *route.select_wave,
+        route.script(
+            ATTACH,
             *route.for_each_record(FIND_VM, *add),
             lead="If VMs share virtual disks, attach those in their former positions.",
         ),

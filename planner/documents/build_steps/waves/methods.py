@@ -1,7 +1,6 @@
 """Selects the steps that carry a wave's VMs across, between their recording and their new roles."""
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.documents.build_steps.model import Step
@@ -13,12 +12,11 @@ def uses_move_vm(wave: MoveVms) -> bool:
     return wave.cause not in ("version", "domain", "handover")
 
 
-def transfer_steps(route: Route, wave: MoveVms, *, is_last: bool) -> Iterator[Step]:
-    """Yield the steps. The last wave also takes any VMs with disks that the plan does not show."""
+def transfer_steps(route: Route, wave: MoveVms) -> Iterator[Step]:
     if wave.needs_shutdown:
         yield transfer.shut_down(route)
-    if wave.has_attachments or is_last:
-        yield replace(attached_disks.detach(route), optional=not wave.has_attachments)
+    if wave.has_attachments:
+        yield attached_disks.detach(route)
     if uses_move_vm(wave):
         yield transfer.migrate(route, is_live=not wave.needs_shutdown)
     elif wave.recreates:
@@ -27,5 +25,5 @@ def transfer_steps(route: Route, wave: MoveVms, *, is_last: bool) -> Iterator[St
     else:
         yield transfer.export(route)
         yield arrival.register(route)
-    if wave.has_attachments or is_last:
-        yield replace(attached_disks.attach(route), optional=not wave.has_attachments)
+    if wave.has_attachments:
+        yield attached_disks.attach(route)

@@ -1,6 +1,6 @@
 """The step that records which VMs form a wave, where they go, and what they must get back."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import describe_vms
@@ -8,13 +8,14 @@ from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.core.vms import volumes_of
-from planner.documents.build_steps.command_line import Code, block
-from planner.documents.build_steps.model import Step, as_unit, run
+from planner.documents.build_steps.command_line import Code, Value, block
+from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.route import RECORD_FILES, Route
-from planner.documents.content.steps import Commands, Instruction
+from planner.documents.content.steps import Instruction
 
 KEY = "record-wave"
+DESTINATION, VM_NAMES = "destination", "VMs on this host"  # the labels of the script's blanks
 DISK_FIELDS = "Path, ControllerType, ControllerNumber, ControllerLocation"
 # What it takes to create a VM again.
 HARDWARE = (
@@ -55,18 +56,14 @@ def spanning_note(new: Plan, vms: Iterable[str]) -> str:
     )
 
 
-def define_recorder(route: Route, *, with_hardware: bool) -> Commands:
-    """Return the function RecordVMs. It keeps a record, since the VM's role may be gone by then."""
+def define_recorder(route: Route, *, with_hardware: bool) -> Iterator[str]:
+    """Define the function RecordVMs. It keeps a record, since the VM's role may be gone by then."""
     body = (
         f"$records = {RECORD_FILES} | Import-Clixml",
         *for_each("name", Code("$names"), *_record_vm(route, with_hardware=with_hardware)),
     )
-    return run(
-        *route.select_wave,
-        "New-Item -ItemType Directory -Force -Path $wave",
-        *block("function RecordVMs($folder, $names)", body),
-        lead="Create the wave's folder, and define this function.",
-    )
+    yield "New-Item -ItemType Directory -Force -Path $wave"
+    yield from block("function RecordVMs($folder, $names)", body)
 
 
 def _record_vm(route: Route, *, with_hardware: bool) -> Iterator[str]:
@@ -102,14 +99,21 @@ def _record_vm(route: Route, *, with_hardware: bool) -> Iterator[str]:
 
 
 def record_wave(
-    route: Route, calls: Iterable[str], *notes: Instruction, with_hardware: bool
+    route: Route, calls: Sequence[Mapping[str, Value]], *notes: Instruction, with_hardware: bool
 ) -> Step:
+    """Return the step with one of the ``calls`` for the VMs of each ``DESTINATION``."""
+    folder = "" if route.keeps_files else f" -Folder <{DESTINATION}>"
     return route.on_old(
         "Record the wave's VMs",
         "Check that each has a current backup, and pause its backup job until it has moved.",
         *notes,
-        define_recorder(route, with_hardware=with_hardware),
-        as_unit(*calls, lead="Record the VMs. To correct a record, delete its file first."),
+        route.script(
+            "Record-VMs-and-hardware" if with_hardware else "Record-VMs",
+            *define_recorder(route, with_hardware=with_hardware),
+            f"RecordVMs{folder} -Names <{VM_NAMES}>",
+            lead="Record the VMs. To correct a record, delete its file first.",
+            calls=calls,
+        ),
         key=KEY,
         expected="The wave's folder has one file for each of its VMs.",
     )

@@ -6,7 +6,7 @@ The route ``back`` leads from the new cluster to the old one.
 from collections.abc import Iterator
 
 from planner.documents.build_steps.command_line import block, literal
-from planner.documents.build_steps.model import Step, as_unit
+from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.waves import arrival, transfer
 from planner.documents.build_steps.waves.route import Route
 from planner.documents.content.steps import Caution, Instruction
@@ -25,8 +25,8 @@ def stop_new_vms(back: Route, *notes: Instruction) -> Step:
     return back.on_old(
         "Stop the VMs on the new cluster",
         *notes,
-        as_unit(
-            *back.select_wave,
+        back.script(
+            "Stop-new-VMs",
             *back.for_each_record(
                 arrival.FIND_VM,
                 "if ($vm.State -eq 'Running') { $vm | Stop-VM }",
@@ -56,8 +56,8 @@ def _remove_new_vms(back: Route) -> Step:
     old_node = literal(back.new_nodes[0], "an old node")
     return back.on_old(
         "Remove the new VMs",
-        as_unit(
-            *back.select_wave,
+        back.script(
+            "Remove-new-VMs",
             "$members = (Get-ClusterNode).Name",
             f"if ($members -contains {old_node}) {{ throw 'This is the old cluster.' }}",
             *back.for_each_record(

@@ -1,6 +1,6 @@
 """The two ends of a migration, and the commands that all steps of a wave share."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from planner.change_plan.confirmations import ALL_VMS
@@ -8,16 +8,18 @@ from planner.change_plan.new_cluster.old_hosts import hosts_of
 from planner.core.formatting import and_list
 from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import Code, Value, block, literal
-from planner.documents.build_steps.model import EVERY_NODE, Step, once
+from planner.documents.build_steps.model import EVERY_NODE, Step, as_unit, once
 from planner.documents.build_steps.name_lists import awaits_nodes
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.repetition import for_each
+from planner.documents.build_steps.waves.scripts import Script, ScriptCall
 from planner.documents.content.steps import Instruction
 from planner.vm_moves.choices import choices_of
 
 EXISTING_HOSTS = "each existing host"
 SOURCE_HOSTS = "each source host"
 MAX_PLACE_CHARACTERS = 40
+SELECT_WAVE = "$wave = Join-Path -Path <migration share> -ChildPath <wave>"
 # Import-Clixml refuses a wildcard that matches several files, so the files are piped into it.
 RECORD_FILES = "Get-ChildItem -LiteralPath $wave -Filter '*.xml'"
 VOLUME_FILE = '"$wave\\volumes.clixml"'
@@ -37,6 +39,7 @@ class Route:
     name: Value
     keeps_files: bool = False
     hands_over: bool = False
+    is_rollback: bool = False
 
     @property
     def has_cmdlets(self) -> bool:
@@ -63,11 +66,25 @@ class Route:
             return "$nodes = <nodes listed for the wave>"
         return f"$nodes = {literal(self.new_nodes, 'new nodes')}"
 
-    @property
-    def select_wave(self) -> tuple[str, ...]:
-        """Return the commands that set ``$wave`` to the folder with the records."""
-        name = literal(self.name, "wave")
-        return (f"$wave = Join-Path -Path <migration share> -ChildPath {name}",)
+    def reversed(self, old: Plan) -> "Route":
+        """Return the way back to the ``old`` cluster."""
+        return replace(self, old=self.new, new=old, is_rollback=True)
+
+    def script(
+        self, name: str, *lines: str, lead: str = "", calls: Sequence[Mapping[str, Value]] = ({},)
+    ) -> ScriptCall:
+        """Return the call of a script whose ``lines`` find the wave's records in ``$wave``.
+
+        Each of the ``calls`` gives some blanks a value. Routes that need other commands get other
+        names for their scripts.
+        """
+        if self.hands_over:
+            name += "-with-volumes"
+        elif self.keeps_files:
+            name += "-in-place"
+        script = Script(f"{name}-back" if self.is_rollback else name, (SELECT_WAVE, *lines))
+        commands = tuple(script.call({"wave": self.name, **values}) for values in calls)
+        return script.printed(as_unit(*commands).lines if len(commands) > 1 else commands, lead)
 
     @property
     def remove_role(self) -> tuple[str, ...]:

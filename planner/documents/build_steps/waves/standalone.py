@@ -31,7 +31,7 @@ def planned_steps(plan: Plan, wave: MoveVms) -> Iterator[Step]:
     route = route_from_hosts(plan)
     if route.has_cmdlets:
         yield _record(route, with_hardware=wave.recreates)
-        yield from transfer_steps(route, wave, is_last=False)
+        yield from transfer_steps(route, wave)
         yield arrival.add_roles(route)
     if not route.has_cmdlets or _has_2008r2_host(plan, wave):
         yield _by_hand(route)
@@ -54,11 +54,12 @@ def shared_steps(plan: Plan, waves: Sequence[MoveVms]) -> Iterator[Step]:
     yield _roll_back(route, may_move=any(map(uses_move_vm, waves)), may_copy=may_copy)
 
 
-def offline_keys(plan: Plan, steps: Sequence[Step]) -> tuple[str, ...]:
+def offline_keys(steps: Sequence[Step]) -> tuple[str, ...]:
     """Return the keys of the shared steps that concern only VMs that are shut down."""
-    route, keys = route_from_hosts(plan), [step.key for step in steps]
-    first, last = transfer.SHUT_DOWN, attached_disks.attach(route).key
-    return tuple(keys[keys.index(first) : keys.index(last) + 1]) if first in keys else ()
+    keys = [step.key for step in steps]
+    if transfer.SHUT_DOWN not in keys:
+        return ()
+    return tuple(keys[keys.index(transfer.SHUT_DOWN) : keys.index(arrival.ADD_ROLES)])
 
 
 def _shut_down(route: Route, waves: Sequence[MoveVms]) -> Step:
@@ -95,8 +96,6 @@ def _fallbacks(route: Route) -> Iterator[tuple[str, str]]:
     plan = route.new
     missing = {answer for host in hosts_of(plan) for answer in missing_answers(plan, host)}
     yield transfer.SHUT_DOWN, ""
-    yield attached_disks.detach(route).key, ""
-    yield attached_disks.attach(route).key, ""
     if "domain" in missing:
         yield transfer.export(route).key, "if the host is not in a trusted domain"
         yield arrival.register(route).key, "after an export"
@@ -111,9 +110,9 @@ def _fallbacks(route: Route) -> Iterator[tuple[str, str]]:
 def _record(route: Route, *, with_hardware: bool) -> Step:
     return records.record_wave(
         route,
-        ["RecordVMs -Folder <destination> -Names <VMs on this host>"],
-        "The wave's own step lists the VMs of each destination. Record them with one line each. "
-        "Choose a new folder name for each wave, and use it in all of its steps.",
+        [{}],
+        "The wave's own step lists the VMs of each destination. Run the script once for each. "
+        "Choose a new name for each wave, and use it in all of its steps.",
         "If a VM would miss a backup during a long wave, repeat the wave's steps for a few VMs at "
         "a time, and pause only their backups.",
         with_hardware=with_hardware,
@@ -129,7 +128,7 @@ def _by_hand(route: Route) -> Step:
     if not route.has_cmdlets:
         return arrival.recreate_by_hand()
     step = arrival.recreate_by_hand(
-        "Use this step instead of the commands for the VMs of any host with Windows Server 2008 "
+        "Use this step instead of the scripts for the VMs of any host with Windows Server 2008 "
         "R2, which has no Hyper-V cmdlets."
     )
     return replace(step, key="recreate-vms-by-hand", title="Move the VMs of older hosts manually")

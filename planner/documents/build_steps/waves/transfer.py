@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 
 from planner.documents.build_steps.command_line import Code, block, literal
 from planner.documents.build_steps.leaving import LOCKED_GUEST
-from planner.documents.build_steps.model import Step, as_unit, run
+from planner.documents.build_steps.model import Step, run
 from planner.documents.build_steps.processor_mode import (
     MINIMUM_MODE_ADVICE,
 )
@@ -34,7 +34,7 @@ BUSY_LINKS = (
 )
 REFUSED_PROCESSOR = (
     "If the destination refuses a VM's processor features, agree on a shutdown. "
-    f"{MINIMUM_MODE_ADVICE} Then run the commands again. If it is still refused, move it while it "
+    f"{MINIMUM_MODE_ADVICE} Then run the script again. If it is still refused, move it while it "
     "is off."
 )
 INSTALL_CLUSTER_MODULE = run(
@@ -48,8 +48,8 @@ def shut_down(route: Route, afterward: str = "") -> Step:
         "Shut down the wave's VMs",
         DOWNTIME_STARTS,
         STOP_APPLICATIONS,
-        as_unit(
-            *route.select_wave,
+        route.script(
+            "Stop-VMs",
             *route.for_each_old_vm(STOP_VM),
             lead="Shut down the VMs.",
         ),
@@ -67,8 +67,8 @@ def shut_down_named(route: Route, advice: str) -> Step:
         DOWNTIME_STARTS,
         advice,
         STOP_APPLICATIONS,
-        as_unit(
-            *route.select_wave,
+        route.script(
+            "Stop-named-VMs",
             "$names = <VMs to shut down>",
             *route.for_each_old_vm("if ($vm.Name -notin $names) { continue }", STOP_VM),
             lead="Shut down only the VMs that you name.",
@@ -91,7 +91,7 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
     compare = "$report = Compare-VM -VM $vm -DestinationHost $node"
     if not route.keeps_files:
         compare += f" -IncludeStorage -DestinationStoragePath {folder}"
-    after_error = "After an error, correct its cause and run the commands again."
+    after_error = "After an error, correct its cause and run the script again."
     if route.old:
         after_error += (
             " If that must wait, give the VM its role back with Add-ClusterVirtualMachineRole."
@@ -112,8 +112,8 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
         "" if route.keeps_files else FULL_VOLUME,
         BUSY_LINKS if is_live and not route.keeps_files else "",
         INSTALL_CLUSTER_MODULE if is_live and not route.old else "",
-        as_unit(
-            *route.select_wave,
+        route.script(
+            "Move-running-VMs" if is_live else "Move-stopped-VMs",
             route.select_nodes,
             *(move_each if route.old else reporting_refused(move_each)),
             lead="Move one VM at a time, starting with the smallest. Their files stay on the share."
@@ -176,8 +176,8 @@ def export(route: Route) -> Step:
         ONE_COPY,
         "Choose an empty folder with space for the wave, which the VMs' hosts can write to. "
         "Without a trust, connect to the first new node with net use and one of its accounts.",
-        as_unit(
-            *route.select_wave,
+        route.script(
+            "Export-VMs",
             "$exports = <export folder>",
             *_copy_once(
                 route,
@@ -218,8 +218,8 @@ def copy_disks(route: Route) -> Step:
     return route.on_old(
         "Copy the virtual disks",
         ONE_COPY,
-        as_unit(
-            *route.select_wave,
+        route.script(
+            "Copy-disks",
             *_copy_once(route, *require_own_names, *reach_target(route, VM_FOLDER), *copy),
             lead="Keep each VM from starting again, and copy its disks to the new cluster.",
         ),
@@ -233,8 +233,8 @@ def release(route: Route, *, prevents_start: bool = True) -> Step:
     return route.on_old(
         "Remove the VMs' roles",
         KEEP_CONFIGURATION,
-        as_unit(
-            *route.select_wave,
+        route.script(
+            "Retire-originals" if prevents_start else "Remove-roles",
             *route.for_each_old_vm(
                 REQUIRE_OFF, *route.remove_role, KEEP_OFF if prevents_start else ""
             ),
