@@ -13,6 +13,7 @@ from planner.services.offers.drafts import draft
 from planner.services.offers.storing import OfferConflictError, current_offer, save_offer
 from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data
+from tests.web.proposal.test_markup import custom_line
 from tests.web.proposal.test_proposal import offer_of, priced
 
 pytestmark = pytest.mark.django_db
@@ -149,3 +150,9 @@ def test_two_discounts_or_two_new_names_are_a_conflict(post, row, alice, mine, t
     with pytest.raises(OfferConflictError):
         save(version, **mine)
     assert save(version, replaces=True, **mine).offer == replace(base, **mine)
+
+
+def test_new_line_without_a_quantity_counts_once(post, row):
+    post(**custom_line(0, "Monitoring", "") | {"prices-0-cents": "240", "prices-0-quantity_A": ""})
+
+    assert offer_of(row).prices[-1].quantity == {"A": 1}
