@@ -12,9 +12,10 @@ from planner.offers.schema import Offer
 
 MONTH = "|".join((*MONTHS, *(name[:3] for name in MONTHS)))
 DAY = r"(?:[12][0-9]|3[01]|[1-9])"
+# Without a year, a capital letter after the month is more likely an address, as in 12 May Street.
 DATE = re.compile(
-    rf"(?<![\w.,:/-])(?P<days>{DAY}(?:\sto\s{DAY})?)[ \u00a0](?P<month>{MONTH})\b"
-    r"(?:[ \u00a0](?P<year>20[0-9][0-9])\b)?"
+    rf"(?<![\w.,:/-])(?P<days>{DAY}(?:(?:\sto\s|\sand\s|[\u2013-]){DAY})?)[ \u00a0]"
+    rf"(?P<month>{MONTH})\b(?:[ \u00a0](?P<year>20[0-9][0-9])\b|(?! [A-Z]))"
 )
 # Attributes and text areas are left alone, because forms post them back.
 TEXT_BETWEEN_TAGS = re.compile(r"(?<=>)[^<]+(?=<(?!/textarea))")
