@@ -252,7 +252,11 @@ def assert_proposal_agrees(text, bill, *, has_order_form=True):
     assert_says(
         text,
         *price_table(bill),
-        *(f"{due.when} {gross:,} {net:,} before tax" for due, gross, net in payments if net),
+        *(
+            f"{due.when} {gross:,} " + (f"{net:,} before tax" if net != gross else "")
+            for due, gross, net in payments
+            if net
+        ),
         f" per month {bill.monthly:,} ",
     )
     if has_order_form:
