@@ -60,7 +60,10 @@ def _accepted_key(row: PlanRow, status: ProjectStatus, offer: Offer) -> str | No
 
 def has_empty_order(row: PlanRow) -> bool:
     """Return whether a change to a running cluster needs nothing to be bought."""
-    return row.is_planned_change and not purchases(row.document)
+    if not row.is_planned_change or purchases(row.document):
+        return False
+    sale = accepted_sale(row, row.document)
+    return sale is None or not (sale.lines or sale.selected or sale.unconfirmed)
 
 
 def accepted_sale(row: PlanRow, plan: Plan) -> Sale | None:

@@ -3,12 +3,12 @@
 from dataclasses import replace
 from datetime import datetime
 
-from django.db.models import Max, Min, Q
+from django.db.models import Min
 from django.utils import timezone
 
-from planner.models import ClientReply, Plan as PlanRow, Release, StepRecord
+from planner.models import Plan as PlanRow, Release, StepRecord
 from planner.offers import offer_json
-from planner.offers.prices import total
+from planner.offers.prices import optional_lines, total
 from planner.offers.schedule import with_dates
 from planner.offers.schema import Offer, ReplacedOrder
 from planner.services.clients.client_change import since_client_change
@@ -16,7 +16,6 @@ from planner.services.offers.acceptance import acceptance_of
 from planner.services.offers.released import offer_in
 from planner.services.offers.storing import current_offer
 from planner.services.plans.linked_options import codes_by_letter
-from planner.services.projects.history import FOR_BUILD
 from planner.services.proposal_links import proposals_of
 
 
@@ -26,9 +25,8 @@ def with_agreed_start(row: PlanRow, offer: Offer) -> Offer:
     The draft of an accepted proposal also names the order that it would replace.
     """
     versions = _versions(row, offer)
-    accepted_at = _accepted_at(row) if versions else None
     for version in versions:
-        if accepted_at and version.issued_at <= accepted_at:
+        if accepted_at := version.accepted_at:
             return _as_revision(row, offer, version, accepted_at)
     offer = replace(offer, replaces_order=None)
     if offer.start_on:
@@ -59,11 +57,14 @@ def _as_revision(row: PlanRow, offer: Offer, version: Release, accepted_at: date
     if sold and sold.currency == offer.currency:
         key = acceptance.option_key or row.proposal_plan.chosen_option.letter
         total_cents = total(sold, key if key in sold.keys else sold.best)
+    lines = optional_lines(sold) if sold else ()
+    ordered_items = acceptance.optional_items or ()
     order = ReplacedOrder(
         version=version.number,
         accepted_on=acceptance.day.isoformat(),
         total_cents=total_cents,
         purchase_order=acceptance.purchase_order or None,
+        optional_items=tuple(line.name for line in lines if line.index in ordered_items),
     )
     return replace(offer, start_on=start, replaces_order=order)
 
@@ -76,18 +77,6 @@ def _versions(row: PlanRow, offer: Offer) -> list[Release]:
         if any(option["code"] in codes for option in version.plans.values()):
             versions.append(version)
     return versions
-
-
-def _accepted_at(row: PlanRow) -> datetime | None:
-    """Return a time up to which versions were accepted. The status forgets it after a revision."""
-    is_ordered = Q(replies__kind=ClientReply.Kind.ACCEPTED) | Q(paper_order__isnull=False)
-    times = Release.objects.filter(plan__project=row.project_id).aggregate(
-        ordered=Max("issued_at", filter=is_ordered),
-        implied=Max("issued_at", filter=Q(status__in=FOR_BUILD, withdrawn_at=None)),
-        marked=Max("plan__project__accepted_at"),
-    )
-    accepted_at: datetime | None = max(filter(None, times.values()), default=None)
-    return accepted_at
 
 
 def _published_start(version: Release) -> str | None:

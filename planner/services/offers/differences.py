@@ -1,20 +1,25 @@
 """Decides whether the client holds the current proposal, and what they lack if they do not."""
 
 from collections import Counter
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import Literal
 
+from django.db.models import QuerySet
+
 from planner.core.formatting import and_list
-from planner.documents.proposal.english.offered_work import offered_work
-from planner.documents.proposal.proposal import Proposal
+from planner.core.plan import Plan
+from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.models import Plan as PlanRow, Release, User
 from planner.offers.prices import GOODS, all_totals, lines_of, vat
 from planner.offers.schedule import calendar
 from planner.offers.schema import OWN_TERMS, Offer
 from planner.offers.stored_texts import with_current_wording
+from planner.services.documents.cache_key import document_format
 from planner.services.offers.drafts import draft
 from planner.services.offers.released import offer_in
 from planner.services.offers.storing import offer_at, read_offer
+from planner.services.plans.stored_plan import load_revision
 
 Difference = Literal["prices", "hardware", "dates", "texts"]
 
@@ -22,7 +27,7 @@ DATE_FIELDS = ("offered_on", "valid_until", "start_on")
 TEXT_FIELDS = (
     *("reference", "title", "subtitle", "provider", "client", "situation", "goals"),
     *("options", "recommended", "featured", "opening", "paragraphs", "edits", "confirmed_waves"),
-    *("duties", "assumptions", "exclusions", "scope", "questions", "tax_name"),
+    *("duties", "assumptions", "exclusions", "scope", "questions", "tax_name", "date_style"),
     *("payments", "payment_days", "terms", "hardware_support_years", *OWN_TERMS),
 )
 
@@ -39,20 +44,21 @@ def differences(version: Release, user: User) -> tuple[Difference, ...]:
     if sent is None:
         return ("texts",)
     entered_then, entered = offer_at(stored, revision.number), read_offer(stored)
-    kept_dates = {}
+    open_dates = {}
     for name in DATE_FIELDS:
         if getattr(entered, name) == getattr(entered_then, name):
-            kept_dates[name] = getattr(sent, name)
-    proposal = draft(version.plan, replace(entered, **kept_dates), user).prepared.proposal
-    current = proposal.offer
-    keys = _compared_keys(version.plan, sent, current)
-    differs: dict[Difference, bool] = {
-        "prices": any(_prices(sent, key) != _prices(current, key) for key in keys),
-        "hardware": any(_goods(sent, key) != _goods(current, key) for key in keys),
-        "dates": _have_dates_moved(sent, proposal, keys),
-        "texts": _texts(entered_then) != _texts(entered),
-    }
-    return tuple(subject for subject, is_different in differs.items() if is_different)
+            open_dates[name] = getattr(sent, name)
+    current = _as_published(version, replace(entered, **open_dates), user)
+    keys = _compared_keys(version, sent, current)
+    contents = _contents(current, entered, keys)
+    subjects = _differing(contents, _contents(sent, entered_then, keys))
+    if subjects and version.document_format != document_format():
+        # What a later version of Clusterwright calculates differently is nobody's edit.
+        dates = {name: getattr(sent, name) for name in DATE_FIELDS}
+        rebuilt = _as_published(version, replace(entered_then, **dates), user, _plans_of(version))
+        edited = _differing(contents, _contents(rebuilt, entered_then, keys))
+        subjects = tuple(subject for subject in subjects if subject in edited)
+    return subjects
 
 
 def describe_differences(subjects: tuple[Difference, ...]) -> str:
@@ -66,19 +72,61 @@ def is_unedited(version: Release) -> bool:
     stored, revision = version.offer, version.offer_revision
     if stored is None or revision is None or revision.number != stored.version:
         return False
-    published = set()
-    for option in version.plans.values():
-        for reference in (option, *option.get("clusters", {}).values()):
-            published.add((reference["code"], reference["revision"]))
-    rows = PlanRow.objects.of_project(version.plan).filter(deleted_at=None)
-    current = {(str(code), number) for code, number in rows.values_list("code", "version")}
+    published = set(_references(version))
+    current = {(str(row.code), row.version) for row in _rows(version).only("code", "version")}
     return published == current if version.plan.cluster else published <= current
 
 
-def _compared_keys(first: PlanRow, sent: Offer, current: Offer) -> set[str]:
-    keys = {*sent.keys, *current.keys}
-    accepted_key = first.chosen_option.letter if first.project.accepted_id else ""
-    return {accepted_key} if accepted_key in keys else keys
+def _references(version: Release) -> Iterator[tuple[str, int]]:
+    """Yield the code and the revision number of each published plan."""
+    for option in version.plans.values():
+        for reference in (option, *option.get("clusters", {}).values()):
+            yield reference["code"], reference["revision"]
+
+
+def _rows(version: Release) -> QuerySet[PlanRow]:
+    return PlanRow.objects.of_project(version.plan).filter(deleted_at=None)
+
+
+def _plans_of(version: Release) -> dict[PlanRow, Plan]:
+    numbers = dict(_references(version))
+    plans = {}
+    for row in _rows(version).filter(code__in=numbers):
+        if revision := row.revisions.filter(number=numbers[str(row.code)]).first():
+            plans[row] = load_revision(row, revision)
+    return plans
+
+
+def _as_published(
+    version: Release, offer: Offer, user: User, plans: dict[PlanRow, Plan] | None = None
+) -> Offer:
+    current = draft(version.plan, offer, user, plans)
+    proposal = current.prepared.proposal
+    return offer_to_publish(proposal) if current.has_nodes else proposal.offer
+
+
+def _compared_keys(version: Release, sent: Offer, current: Offer) -> list[str]:
+    keys = sorted({*sent.keys, *current.keys})
+    first = version.plan
+    is_chosen = first.project.accepted_id and version.is_accepted
+    return (
+        [first.chosen_option.letter] if is_chosen and first.chosen_option.letter in keys else keys
+    )
+
+
+def _contents(published: Offer, entered: Offer, keys: list[str]) -> dict[Difference, object]:
+    return {
+        "prices": [_prices(published, key) for key in keys],
+        "hardware": [_goods(published, key) for key in keys],
+        "dates": _dates(published, keys),
+        "texts": _texts(published, entered),
+    }
+
+
+def _differing(
+    contents: dict[Difference, object], others: dict[Difference, object]
+) -> tuple[Difference, ...]:
+    return tuple(subject for subject in contents if contents[subject] != others[subject])
 
 
 def _prices(offer: Offer, key: str) -> object:
@@ -86,9 +134,7 @@ def _prices(offer: Offer, key: str) -> object:
     if key not in offer.keys:
         return None
     lines = Counter(
-        ("" if line.group in GOODS else line.name, line.cents(key))
-        for line in lines_of(offer, key)
-        if not line.phase
+        ("" if line.group in GOODS else line.name, line.cents(key)) for line in lines_of(offer, key)
     )
     rates = offer.day_rate_cents, offer.after_hours_rate_cents, offer.work_unit
     return offer.currency, all_totals(offer)[key], vat(offer, key), rates, lines
@@ -99,26 +145,23 @@ def _goods(offer: Offer, key: str) -> Counter[tuple[str, float]]:
     return Counter((line.name, line.quantity(key)) for line in goods)
 
 
-def _have_dates_moved(sent: Offer, proposal: Proposal, keys: set[str]) -> bool:
-    if not (sent.start_on and sent.valid_until):
-        return False
-    if _milestones(sent) != _milestones(proposal.offer):
-        return True
-    published_work = sent.published.work if sent.published else {}
-    for key in keys & published_work.keys() & proposal.work.keys():
-        days = published_work[key].outage_days
-        if days is not None and days != offered_work(proposal, key).outage_days:
-            return True
-    return False
-
-
-def _milestones(offer: Offer) -> object:
+def _dates(offer: Offer, keys: list[str]) -> object:
+    if not (offer.start_on and offer.valid_until):
+        return None
     dates = calendar(offer)
     phases = [(planned.start, planned.end) for planned in dates.phases]
-    return dates.decide_by, phases, [wave.day for wave in dates.waves]
+    times = []
+    for key, work in offer.published.work.items() if offer.published else ():
+        if key in keys:
+            periods = work.overview.periods if work.overview else ()
+            task_times = [task.when for task in work.tasks]
+            times.append((work.outage_days, task_times, [period.when for period in periods]))
+    return dates.decide_by, phases, [wave.day for wave in dates.waves], times
 
 
-def _texts(entered: Offer) -> object:
+def _texts(published: Offer, entered: Offer) -> object:
+    """Return what users wrote, and the opening, which says what the design is for."""
     offer = with_current_wording(entered)
     phases = [(phase.name, phase.result) for phase in offer.phases or ()]
-    return [getattr(offer, name) for name in TEXT_FIELDS], phases
+    opening = published.published.opening if published.published else ""
+    return [getattr(offer, name) for name in TEXT_FIELDS], phases, opening, published.reference

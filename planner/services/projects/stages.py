@@ -17,6 +17,7 @@ from planner.services.clients.client_change import of_present_client
 from planner.services.plans.linked_options import update_accepted
 from planner.services.projects.status import DATE_COLUMNS, STAGES, ProjectStage, ProjectStatus
 from planner.services.projects.status_cache import status_of
+from planner.services.proposal_links import proposals_of
 
 
 class OtherStageError(Exception):
@@ -61,8 +62,10 @@ def enter_stage(
 
 def can_record_order(status: ProjectStatus) -> bool:
     """Return whether the project has a published proposal that awaits the client's decision."""
-    awaits_decision = next_stage(status) in ("sent", "accepted") and not status.lacks_option
-    return awaits_decision and bool(status.proposal_id)
+    if not status.proposal_id or "accepted" in status.dates:
+        return False
+    is_revised_during_work = status.stage in ("ordered", "built")
+    return is_revised_during_work or next_stage(status) in ("sent", "accepted")
 
 
 @transaction.atomic
@@ -72,6 +75,8 @@ def record_paper_order(*, row: PlanRow, order: PaperOrder, by: User) -> PlanRow:
     Return the accepted option's plan, and raise the errors of ``enter_stage``.
     """
     row = enter_stage(row=row, stage="accepted", by=by, option=order.option_key)
+    if proposals_of(row.proposal_plan).first() != order.release:
+        raise OtherStageError
     if order.signed_on < timezone.localdate():
         signed_at = timezone.make_aware(datetime.datetime.combine(order.signed_on, datetime.time()))
         # An acceptance counts only for what was published before it.
@@ -84,8 +89,8 @@ def record_paper_order(*, row: PlanRow, order: PaperOrder, by: User) -> PlanRow:
 def _mark_stage(project: Project, stage: ProjectStage) -> None:
     status = status_of(project)
     expected_stage = next_stage(status)
-    implies_sending = stage == "accepted" and expected_stage == "sent"
-    if stage != expected_stage and not implies_sending:
+    may_accept = expected_stage == "sent" or can_record_order(status)
+    if stage != expected_stage and not (stage == "accepted" and may_accept):
         raise OtherStageError
     # Selecting the option afterward keeps the time of the acceptance.
     reached_at = project.accepted_at if status.lacks_option else timezone.now()

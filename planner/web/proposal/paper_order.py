@@ -46,11 +46,8 @@ class PaperOrderForm(OrderForm):
             options.append((option.key, f"{title}, {price_with_vat(offer, option.key)}"))
         super().__init__(data, options, (), optional_items(offer), offer.tax)
         self.version = version
-        self.initial = {
-            "name": offer.client.signatory,
-            "role": offer.client.role,
-            "purchase_order": offer.replaces_order and offer.replaces_order.purchase_order,
-        }
+        self.initial.update(name=offer.client.signatory, role=offer.client.role)
+        self.start_from(offer.replaces_order)
         self.order_fields(["option", "optional_items", "signed_on"])
 
     def clean_signed_on(self) -> datetime.date:

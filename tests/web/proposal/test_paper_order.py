@@ -7,7 +7,10 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.models import Release
+from planner.offers.prices import total
 from planner.services.offers.accepted import accepted_order
+from planner.services.offers.drafts import draft
+from planner.services.offers.released import released_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from tests.services.test_dates_with_progress import on
@@ -52,6 +55,11 @@ def test_paper_order_reaches_the_accepted_order_and_the_order_list(row, record, 
     assert not web.get(reverse("plan-documents-order", args=[row.code])).context["unconfirmed"]
     page = web.get(reverse("plan-proposal", args=[row.code])).text
     assert all(text in page for text in ("Dana Roy (CFO)", "8 January 2027", "PO-4471", "UPS"))
+    totals = web.get(reverse("plan-proposal", args=[row.code])).context["total_with_items"]
+    assert total(released_offer(row), "A") == 12_559_850  # Three UPS add 2,700, and the VAT is 19%.
+    assert list(totals.values()) == ["EUR 128,298.50", "EUR 152,675.22"]
+    revision = draft(reloaded(row), released_offer(row), row.project.owner)
+    assert revision.offer.replaces_order.optional_items == ("UPS",)
 
 
 @pytest.mark.parametrize(

@@ -6,12 +6,17 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.change_plan import durations
+from planner.core.paths import with_value
 from planner.models import Release
 from planner.offers.prices import total
 from planner.offers.schema import ReplacedOrder, Term
 from planner.schema import ClosedDates
 from planner.services.client_replies import NewReply, save_reply
+from planner.services.offers import differences
 from planner.services.offers.released import released_offer
+from planner.services.projects.stages import enter_stage
+from planner.services.releases import withdraw_release
 from planner.services.sharing import create_link
 from tests.services.test_dates_with_progress import on
 from tests.support.pages import form_data
@@ -49,6 +54,11 @@ def edit_plan(edit):
     return lambda project: save(project.row, project.user, edit)
 
 
+def with_more_vms(plan):
+    tiny = replace(plan.vms[0], name="Tiny", count=1, vcpus=1, memory_gib=1, disks=())
+    return replace(plan, vms=(*plan.vms, tiny))
+
+
 def close_the_site(plan):
     closed = (ClosedDates(name="Audit", first_day="2027-02-01", last_day="2027-04-16"),)
     return replace(plan, work=replace(plan.work, closed=closed))
@@ -61,6 +71,8 @@ def close_the_site(plan):
         (edit_plan(lambda plan: replace(plan, title="Renamed")), ()),
         (edit_plan(with_node("HV01", memory_gib=2048)), ("prices", "hardware")),
         (edit_plan(close_the_site), ("dates",)),
+        (edit_plan(lambda plan: with_value(plan, "work/window/starts", "09:00")), ("dates",)),
+        (edit_plan(with_more_vms), ("prices", "hardware", "dates", "texts")),
         (lambda project: project.revise(valid_until="2027-01-29"), ("dates",)),
         (lambda project: project.revise(discount_cents=1), ("prices",)),
         (lambda project: project.revise(vat_percent=13.5), ("prices",)),
@@ -125,6 +137,42 @@ def test_order_form_of_a_revision_names_the_order_that_it_replaces(project):
     )
     assert released_offer(project.row).replaces_order == expected
     assert project.draft.offer.replaces_order == expected  # Version 2 is not accepted yet.
+
+
+def test_recalculation_by_a_later_version_is_no_difference(project, view, monkeypatch):
+    monkeypatch.setattr(differences, "document_format", lambda: "later")
+    monkeypatch.setitem(durations.MINUTES, "Create a new cluster", 4800)
+    save(project.row, project.user, lambda plan: replace(plan, title="Renamed"))
+
+    assert view("plan-proposal-send").context["differences"] == ()
+
+    project.revise(discount_cents=1)
+    assert view("plan-proposal-send").context["differences"] == ("prices",)
+
+
+def test_revision_after_the_hardware_order_can_be_recorded_and_can_differ(project, view, alice):
+    accept(project)
+    enter_stage(row=project.row, stage="ordered", by=alice)
+    project.revise(discount_cents=100)
+    project.publish()
+    project.revise(discount_cents=200)
+
+    overview = view("plan").context
+
+    assert overview["records_order"]
+    assert overview["status_lines"][1].text == "the prices differ from proposal version 2"
+    enter_stage(row=project.row, stage="accepted", by=alice)
+    assert project.draft.offer.replaces_order.version == 2
+
+
+def test_version_that_nobody_accepted_is_not_replaced(project, alice):
+    project.revise(discount_cents=100)
+    project.publish()
+    accept(project)
+
+    withdraw_release(release=Release.objects.first(), by=alice, because="Wrong price")
+
+    assert project.draft.offer.replaces_order is None
 
 
 @pytest.mark.parametrize(
