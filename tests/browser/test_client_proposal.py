@@ -85,7 +85,7 @@ def test_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
         page.get_by_role("progressbar").wait_for()
         worker.run_batch()
         page.get_by_role("link", name=f"Proposal version {number}", exact=True).wait_for()
-    rows = page.get_by_role("row").all_inner_texts()
-    assert "Valid until" in rows[1]
-    assert "Superseded" in rows[2]
+    newer, older = page.locator("#releases + ul").get_by_role("listitem").all_inner_texts()
+    assert "Valid until" in newer
+    assert "Superseded" in older
     assert PlanRow.objects.count() == 2

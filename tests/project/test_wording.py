@@ -142,7 +142,7 @@ KEPT = {  # exact strings with a retired term, which must not change
         "Work before",
     ),
     # Stored values, and names that stored data may contain
-    *("hardware and licences", "licences and services", "release …"),
+    *("hardware and licences", "licences and services", "release … …"),
     *("Licences for desktop Windows", "licences for desktop windows", "Windows Server licences"),
     *("Our work", "Yearly prices of this proposal", "Storage system", "Storage system …"),
     *("client access licences", "support for the old servers"),

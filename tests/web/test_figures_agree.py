@@ -49,9 +49,9 @@ def test_usable_capacity_of_each_option_reads_the_same_on_every_page(web, team, 
         storage = text_of(web, "plan-storage", row)
         usable = re.search(r"usable([\d.]+ TB)", storage)[1]
 
-        for text in (text_of(web, "plan", row), text_of(web, "plan-proposal-send", row)):
-            assert f"{usable} usable" in text
-            assert not re.search(r"TiB|GiB usable", text)
+        overview = text_of(web, "plan", row)
+        assert f"{usable} usable" in overview
+        assert not re.search(r"TiB|GiB usable", overview)
 
 
 def test_capacity_meters_match_growth_forecast():

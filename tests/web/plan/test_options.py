@@ -147,7 +147,9 @@ def test_marking_project_accepted_requires_selecting_option(sign_in, alice, proj
     web, mark = sign_in(alice), reverse("plan-stage", args=[project["A"].code])
     release(project["A"], alice)
 
-    assert web.get(page_of(project["A"])).text.count('name="option"') == 2
+    order_form = reverse("plan-proposal-paper-order", args=[project["A"].code])
+    assert order_form in web.get(page_of(project["A"])).text
+    assert web.get(order_form).text.count('name="option"') == 2
     refused = web.post(mark, {"stage": "accepted"}, follow=True)
     assert "The stage was not changed. Select the option that the client accepted." in refused.text
     assert (current_status(project["A"]).stage, plans_of(project["A"])["A"].project.accepted) == (

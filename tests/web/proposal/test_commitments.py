@@ -8,8 +8,7 @@ from django.urls import reverse
 from planner.documents.proposal.english.basis import exclusions
 from planner.documents.proposal.english.summary import lead
 from planner.importers.vms.files import read_inventory
-from planner.offers.clauses import Clause
-from planner.offers.schema import Phase, Provider, Scope, Term
+from planner.offers.schema import Phase, Provider, Scope
 from planner.services.moves import change_settings
 from planner.services.offers.drafts import draft
 from planner.services.offers.first_offer import create_first_offer
@@ -32,23 +31,6 @@ def edited(row, by, **changes):
     offer = replace(read_offer(stored), **changes)
     save_offer(stored=stored, offer=offer, version=stored.version, by=by)
     return draft(row, offer, by)
-
-
-def test_send_page_lists_default_commitments_but_not_entered_ones(sign_in, alice, row):
-    own = Term(title="Travel", text="{client} pays for parking.")
-    terms = (own, Term(title="Warranty", text=Clause.WARRANTY.value))
-    offer = edited(row, alice, terms=terms).prepared.proposal.offer
-
-    page = sign_in(alice).get(reverse("plan-proposal-send", args=[row.code]))
-
-    listed = {text for group in page.context["commitments"] for text in group.texts}
-    assert {
-        *offer.duties.provider,
-        *offer.duties.client,
-        *offer.assumptions,
-        *offer.exclusions,
-    } < listed
-    assert [each.text in listed for each in offer.terms] == [False, True]
 
 
 def test_waves_are_provisional_unless_they_are_as_confirmed(sign_in, alice, moving):

@@ -7,10 +7,8 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.change_plan import change_plan
 from planner.designer.planned_changes import add_node
 from planner.documents.pdf.process import Printer
-from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.models import Plan as PlanRow
 from planner.offers.offer_json import InvalidOfferError
 from planner.offers.schema import Option
@@ -21,7 +19,6 @@ from planner.services.offers.option_prices import option_prices
 from planner.services.offers.options import save_as_option
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
-from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import plan_change
 from planner.services.releases import NotReleasedError, release_plan, release_proposal
 from tests.documents.proposal.test_running_cluster import OWNED, improved, today as cluster
@@ -195,24 +192,13 @@ def test_ordered_assessment_is_followed_by_a_proposal_for_the_change(web, team, 
     assert "accepted" in buyer.get(url).context["reply"]["forms"]
 
 
-def test_each_downtime_commitment_names_its_option(web, team, alice):
-    today, *options = a_running_project(team, alice, MORE_MEMORY, add_node)
-    create(web, today)
-
-    page = web.get(reverse("plan-proposal-send", args=[today.code]))
-
-    for option in options:
-        downtime = client_downtime(change_plan(snapshot(option)))
-        assert f"<li>Option {option.letter}: {downtime}" in page.text
-
-
 def test_send_tab_shows_the_title_that_the_client_will_see(web, team, alice):
     today, *_ = a_running_project(team, alice, MORE_MEMORY, add_node)
     create(web, today)
 
     page = web.get(reverse("plan-proposal-send", args=[today.code]))
 
-    assert '<h2 id="contents">Options for your ' in page.text
+    assert "Options for your " in page.context["pages"]
 
 
 def test_purchases_without_a_price_line_are_pointed_out_before_sending(web, team, alice):

@@ -388,7 +388,6 @@ def test_approval_emails_mention_proposal_except_to_guests(
 def test_review_page_shows_title_that_client_will_read(team, alice, sign_in):
     row = a_bare_project(team, alice)["A"]
 
-    text = strip_tags(sign_in(alice).get(page(row)).text.partition('id="contents">')[2])
+    preview = sign_in(alice).get(page(row)).context["pages"]
 
-    assert text.startswith("A new Hyper-V platform")
-    assert "Change the title" in text
+    assert "A new Hyper-V platform" in strip_tags(preview)

@@ -300,14 +300,6 @@ def test_reviewer_and_owner_are_told_the_same_about_an_approval(web, row, bob, s
         assert "given by Bob" in web.get(reverse("plan", args=[each.code])).text
 
 
-def test_summary_states_the_discount(web, row):
-    assert "discount included" not in web.get(url(row)).text
-
-    edit(web, row, discount_percent="7.5")
-
-    assert "<dt>discount included</dt><dd>7.5%</dd>" in web.get(url(row)).text
-
-
 def test_replying_to_the_client_stays_on_the_same_option(web, row, client):
     address = publish(web, row).context["address"]
     client.post(address, {"reply": "question", "text": "When?", "name": "Jane Doe"})

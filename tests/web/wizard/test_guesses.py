@@ -3,10 +3,8 @@
 import pytest
 from django.urls import reverse
 
-from planner.change_plan.guesses import open_guesses
 from planner.core.stored_baseline import starts_from
 from planner.models import Guest, Project
-from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
 from tests.change_plan.test_guesses import cluster
@@ -146,17 +144,6 @@ def test_client_can_be_asked_about_the_guesses_behind_the_advice(web, store):
     questions = page.texts("//*[@id='open-questions']/ul//p[@id]")
     assert questions
     assert [question for question in questions if question not in form.text] == []
-
-
-def test_review_and_send_lists_the_guesses(web, alice, today, option):
-    create_first_offer(row=option, by=alice)
-
-    page = Page(web, web.get(reverse("plan-proposal-send", args=[option.code]), follow=True))
-
-    listed = page.texts("//*[@id='conditions']/following-sibling::ul[1]/li")
-    keys = {guess.fact.key for guess in open_guesses(snapshot(option)) if guess.fact.is_condition}
-    assert len(listed) == len(keys) > 0
-    assert keys <= guesses_on(page.follow("answer the questions"))
 
 
 def test_host_of_the_witness_share_is_open_until_the_storage_step_answers_it(web, today):

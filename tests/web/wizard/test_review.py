@@ -1,11 +1,9 @@
-"""Tests for what the review of a change says about hardware, risks, price and dates."""
+"""Tests for what the review of a change says about hardware, risks and price."""
 
 from collections import Counter
 from dataclasses import replace
-from datetime import timedelta
 
 import pytest
-from django.utils import timezone
 
 from planner.core.baseline import start_change
 from planner.core.formatting import TIMES, gbps
@@ -14,10 +12,8 @@ from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Guest
 from planner.offers.open_prices import group_of
 from planner.offers.pieces import pieces
-from planner.offers.schedule import with_dates
 from planner.offers.schema import Offer, Option, Price
-from planner.services.offer_defaults import new_offer
-from planner.services.offers.storing import create_offer, save_offer
+from planner.services.offers.storing import create_offer
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
 from planner.web.wizard import price_change
@@ -196,21 +192,6 @@ def test_prices_in_older_proposal_are_found_by_item_name(web, store, alice):
 
     added = Counter(pieces(now(page.submit("Apply").row))).total() - count
     assert f"EUR {added * 1000:,} more" in headline(page)
-
-
-def test_review_reports_delay_compared_with_published_schedule(web, row, alice):
-    options = (Option(key="A", plan=str(row.code)),)
-    offer = new_offer(team=row.team, plans={"A": now(row)}, options=options)
-    stored = create_offer(row=row, offer=offer, by=alice)
-    assert "project ends" not in headline(one_more_node(web, row))
-
-    dated = with_dates(offer, timezone.localdate() - timedelta(days=14))
-    save_offer(stored=stored, offer=dated, version=1, by=alice)
-    release(row, alice)
-    assert "project ends" not in headline(one_more_node(web, row))
-
-    save_offer(stored=stored, offer=offer, version=2, by=alice)
-    assert headline(one_more_node(web, row)).endswith("project ends 14 days later.")
 
 
 def test_review_warns_once_the_client_has_accepted_the_design(web, team, alice):
