@@ -55,9 +55,9 @@ def days_to_erasure(plan):
     return change.waves[-1].ends_on, erasure.starts_on
 
 
-def test_host_that_is_emptied_live_waits_for_one_whole_business_day():
-    saturdays = MaintenanceWindow(days=("saturday",), starts="08:00", hours=10, holds_all_work=True)
-    last_wave, erasure = days_to_erasure(one_kept_host())
+@pytest.mark.parametrize("disk_gib", [150, 250, 400])  # Some copies run overnight.
+def test_host_that_is_emptied_live_waits_for_one_whole_business_day(disk_gib):
+    last_wave, erasure = days_to_erasure(one_kept_host(vms=f"12 x 2/8/{disk_gib}"))
     working_days = [
         day
         for day in range(last_wave.toordinal() + 1, erasure.toordinal())
@@ -65,6 +65,12 @@ def test_host_that_is_emptied_live_waits_for_one_whole_business_day():
     ]
 
     assert len(working_days) == 1
+
+
+def test_wait_is_longer_if_all_work_needs_a_window():
+    saturdays = MaintenanceWindow(days=("saturday",), starts="08:00", hours=10, holds_all_work=True)
+    _, erasure = days_to_erasure(one_kept_host())
+
     assert days_to_erasure(with_value(one_kept_host(), "work/window", saturdays))[1] > erasure
 
 
