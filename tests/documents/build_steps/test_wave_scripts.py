@@ -49,7 +49,9 @@ def test_shared_disks_have_scripts_but_no_steps_unless_the_plan_shows_one(route)
 
     assert not {"detach-disks", "attach-disks"} & steps.keys()
     for name in ("Detach-shared-disks", "Attach-shared-disks"):
-        assert f"{name}.ps1" in wave_files(plan)
+        script = wave_files(plan)[f"{name}.ps1"]
+        assert f".\\{name}.ps1 -MigrationShare " in script
+        assert "every node" not in script or route != "replacement"  # It covers the whole cluster.
         assert name in steps["check-vms"].how
     assert len(steps["live-migrate-source-vms"].commands) <= 2
 

@@ -9,6 +9,7 @@ import textwrap
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
+from planner.core.formatting import and_list
 from planner.documents.build_steps.command_line import Value, command, placeholder
 from planner.documents.build_steps.model import Step
 from planner.documents.content.steps import QUOTED_OR_BLANK, Caution, Commands
@@ -73,7 +74,8 @@ def script_text(step: Step, call: ScriptCall, *, is_printed: bool) -> str:
     """Return a script's file, with the instructions of a step that the plan does not print."""
     paragraphs = [f"This script belongs to the step “{step.title}.”", call.lead]
     if not is_printed:
-        paragraphs = [f"{step.title}.", f"Run this script on {step.where}."]
+        place = and_list(step.nodes) or step.where
+        paragraphs = [f"{step.title}.", f"Run this script on {place}:", *call.lines]
         for part in step.body:
             if isinstance(part, str):
                 paragraphs.append(part)
