@@ -15,7 +15,7 @@ from planner.core.paths import find_value, parts_at, with_value
 from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.designer.cluster_volumes import with_own_volumes, with_volumes_of_today
-from planner.designer.move_defaults import with_move_defaults
+from planner.designer.move_defaults import with_move_defaults, with_usual_validation
 from planner.designer.port_speeds import follow_direct_links
 from planner.designer.successors import with_free_addresses, with_own_names
 from planner.schema.fields import same_name
@@ -30,6 +30,7 @@ def follow_new_cluster(before: Plan, plan: Plan, others: Sequence[Plan] = ()) ->
     if today is None or not before.is_change:
         return plan
     plan = with_move_defaults(before, follow_direct_links(before, plan))
+    plan = with_usual_validation(before, plan)
     if not is_new_cluster(plan):
         if is_new_cluster(before):
             return with_volumes_of_today(_with_identity_of(today, plan))

@@ -16,6 +16,7 @@ from planner.core.rooms import ROOM_COUNT, rooms_of
 from planner.core.unread_nodes import unread_nodes
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.assumptions import assume_changes
+from planner.designer.move_defaults import with_usual_validation
 from planner.designer.new_array import with_new_array
 from planner.designer.new_cluster import follow_new_cluster
 from planner.designer.new_servers import with_new_servers
@@ -82,7 +83,7 @@ def replace_servers(
     start = _start(plan, partial(servers_obstacle, checks_ports=checks_ports))
     plan = with_new_servers(start, names, others)
     if any(existing_device(plan, node) for node in plan.nodes):
-        return with_supported_teams(plan, plan.windows_server)
+        return with_usual_validation(start, with_supported_teams(plan, plan.windows_server))
     return follow_new_cluster(start, assume_changes(plan, with_current_settings(plan)), others)
 
 

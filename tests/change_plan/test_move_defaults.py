@@ -118,3 +118,24 @@ def test_witness_share_on_the_cluster_is_replaced_before_the_delivery(is_on_clus
     assert [(task.is_urgent, task.needs_delivery) for task in temporary] == [
         (True, False)
     ] * is_replaced
+
+
+@pytest.mark.parametrize(("witness", "has_task"), [("none", True), ("file share", False)])
+def test_stored_change_keeps_its_tasks_until_a_temporary_witness_is_selected(witness, has_task):
+    on_cluster = {} if witness == "none" else {"witness_on_cluster": "yes"}
+    today = running_cluster(storage="iSCSI, 6 TB", array_free="2 TB", witness=witness, **on_cluster)
+    plan = clusterwright.changes(today, recommended=True, replace=["servers", "array"]).plan
+
+    def has_temporary_witness(choice):
+        tasks = change_plan(with_value(plan, "work/temporary_witness", choice)).tasks
+        return any(isinstance(task.work, SetTemporaryWitness) for task in tasks)
+
+    assert plan.work.temporary_witness is True
+    assert list(map(has_temporary_witness, (None, True, False))) == [has_task, True, False]
+
+
+def test_servers_that_join_as_replacements_validate_on_a_spare_lun_too():
+    plan = clusterwright.changes(running_cluster(), replace=["servers"]).plan
+
+    assert change_plan(plan).omitted_validation
+    assert not change_plan(plan).full_validation

@@ -24,6 +24,7 @@ from planner.change_plan.waits import wait_statements
 from planner.change_plan.work import Own
 from planner.core.formatting import hours, join_names
 from planner.core.plan import Plan
+from planner.core.witness import may_need_temporary_witness, wants_temporary_witness
 from planner.documents.chapters.resilience import capitalize, in_words
 from planner.rules.problems import problems
 from planner.services.done_tasks import done_tasks
@@ -82,6 +83,9 @@ def tasks_context(request: PageRequest, opened: OpenedPlan) -> dict[str, Any]:
     return context | {
         **_drawing_context(plan, work, task),
         "validation": work.full_validation or work.omitted_validation,
+        "offers_temporary_witness": may_need_temporary_witness(plan)
+        and plan.quorum.witness.type == "disk",
+        "wants_temporary_witness": wants_temporary_witness(plan.baseline or plan, plan.work),
         "wait_statements": wait_statements(work),
         "task_groups": list(shortened_groups(task_groups(plan, work, dates), hidden, task)),
         "done_tasks": done_tasks(opened.row, plan, work),

@@ -3,9 +3,11 @@
 import pytest
 from django.urls import reverse
 
+import clusterwright
 from planner.change_plan import change_plan
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
+from planner.web.wizard.steps import tasks_step
 from tests.change_plan.migrations import warnings
 from tests.change_plan.test_even_waves import as_stored, to_new_servers
 from tests.change_plan.test_retired_appliances import (
@@ -19,6 +21,7 @@ from tests.change_plan.test_retired_appliances import (
     with_vm,
 )
 from tests.support.kept_hosts import one_kept_host
+from tests.support.running import running_cluster
 
 
 class Step:
@@ -93,3 +96,13 @@ def test_question_about_a_possible_appliance_is_answered_on_the_migration_step(
     assert retired(plan) == retired_vms
     assert not is_questioned(plan)
     assert 'name="confirm_vms"' not in step.html()
+
+
+def test_temporary_witness_can_be_cleared_and_selected(step_of):
+    today = running_cluster(storage="iSCSI, 6 TB", array_free="2 TB", witness="none")
+    step = step_of(clusterwright.changes(today, recommended=True, replace=["array"]).plan)
+    default = step.row.document
+
+    assert 'name="temporary_witness"' in step.html(tasks_step(default).slug)
+    assert len(change_plan(step.post(witness="")).tasks) == len(change_plan(default).tasks) - 1
+    assert step.post(witness="", temporary_witness="on") == default
