@@ -141,15 +141,18 @@ def stage_progress(
     if replaces_cluster(plan):
         groups = _with_former_keys(groups)
     progress = _with_attempts(groups, attempts)
-    if plan.moves_from_hosts and not kept_hosts(plan):  # Kept hosts always had the added steps.
-        return _without_late_additions(progress)
-    return progress
+    if not plan.moves_from_hosts:
+        return progress
+    if kept_hosts(plan):  # They always had the steps that release the datastores.
+        return _without_late_additions(progress, ADDED_BEFORE_EDITIONS)
+    return _without_late_additions(progress, ADDED_BEFORE_EDITIONS.union(ADDED_STEPS))
 
 
-def _without_late_additions(groups: tuple[TaskGroup, ...]) -> tuple[TaskGroup, ...]:
+def _without_late_additions(
+    groups: tuple[TaskGroup, ...], added: frozenset[str]
+) -> tuple[TaskGroup, ...]:
     """Leave out each added step whose task or project was finished before the step existed."""
     steps = [(task, task.step) for group in groups for task in group.tasks if task.step]
-    added = ADDED_BEFORE_EDITIONS | ADDED_STEPS.keys()
     required = [(task, step) for task, step in steps if not (step.optional or step.action in added)]
 
     def is_late(task: Task) -> bool:

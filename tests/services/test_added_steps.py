@@ -12,6 +12,7 @@ from planner.models import StepRecord
 from planner.services.build_records import attempts, mark_tasks_complete
 from planner.services.done_tasks import done_tasks
 from planner.services.plans.saving import create_plan
+from tests.support.kept_hosts import three_esxi_hosts
 
 RELEASING = ("retire-vcenter", "detach-datastores", "unmap-datastores")
 SINCE_1_4 = (*RELEASING, "rehearse-instant-recovery", "review-source-vms", "migrate")
@@ -27,8 +28,8 @@ def row(team, alice):
     return create_plan(team=team, plan=migration(), by=alice)
 
 
-def steps_without(*actions):
-    tasks = (task for group in step_progress(migration(), ()) for task in group.tasks)
+def steps_without(*actions, plan=None):
+    tasks = (task for group in step_progress(plan or migration(), ()) for task in group.tasks)
     return [
         (task, place) for task in tasks if task.step.action not in actions for place in task.places
     ]
@@ -78,3 +79,11 @@ def test_step_that_was_left_out_in_this_version_stays_open(row, alice):
 
     assert state_of(row).next.key == RELEASING[0]
     assert not is_retired(row)
+
+
+def test_finished_project_with_kept_hosts_stays_finished(team, alice):
+    plan = three_esxi_hosts()
+    row = create_plan(team=team, plan=plan, by=alice)
+    tick_in_an_earlier_version(row, steps_without("rehearse-instant-recovery", plan=plan))
+
+    assert state_of(row).next is None
