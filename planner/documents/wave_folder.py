@@ -4,6 +4,11 @@ from collections.abc import Iterator
 
 from planner.change_plan import change_plan
 from planner.core.plan import Plan
+from planner.documents.build_steps.kept_hosts.states import (
+    first_cluster,
+    remaining_hosts,
+    with_hosts,
+)
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.script_files import as_file
 from planner.documents.build_steps.script_folder import UNTESTED
@@ -25,7 +30,8 @@ HOW TO USE THESE SCRIPTS
 4. Follow the steps of each wave in the plan, which say where to run each script and with which
    values. Put text in single quotes, and type a single quote inside it twice.
 
-A script asks for any value that is missing, and changes nothing until it has them all.
+A script asks for any value that is missing, and changes nothing until it has them all. When it
+asks, type one value per line, without quotes.
 
 If scripts are not allowed, type & { in the console, paste the script's text, and type } to run it.
 """
@@ -47,7 +53,7 @@ def wave_folder(plan: Plan) -> dict[str, bytes]:
     # A plan may not know of the VMs' shared disks.
     for route in _copying_routes(plan):
         for step, call in _calls([attached_disks.detach(route), attached_disks.attach(route)]):
-            texts[call.name] = script_text(step, call, is_printed=False)
+            texts.setdefault(call.name, script_text(step, call, is_printed=False))
     return {
         name: as_file(text) for name, text in {"README.txt": UNTESTED + README, **texts}.items()
     }
@@ -61,10 +67,12 @@ def _calls(steps: list[Step]) -> Iterator[tuple[Step, ScriptCall]]:
 
 
 def _copying_routes(plan: Plan) -> Iterator[Route]:
+    change = change_plan(plan)
     if not plan.is_change:
+        if change.keeps_hosts:
+            plan = with_hosts(plan, first_cluster(change), remaining_hosts(change.waves[0]))
         yield route_from_hosts(plan)
         return
-    change = change_plan(plan)
     for task, wave in zip(change.waves, change.vm_moves, strict=True):
         if not wave.volumes:
             yield wave_route(transition(plan, task), wave)

@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.core.formatting import and_list
+from planner.change_plan.work import RetireHosts
+from planner.core.formatting import and_list, pluralize
 from planner.core.plan import Plan
 from planner.documents.build_steps.model import ARRAY, Step, once
 from planner.documents.build_steps.name_lists import all_names
@@ -13,30 +14,35 @@ VSPHERE = "the vSphere Client"
 HOST_CLIENT = "the ESXi Host Client"
 
 
-def release_datastores(plan: Plan, appliances: Sequence[str], *, has_hosts: bool) -> Iterator[Step]:
+def release_datastores(plan: Plan, work: RetireHosts, *, has_hosts: bool) -> Iterator[Step]:
     """Yield the steps. Without ``has_hosts``, every ESXi host has already become a node."""
     if has_hosts:
-        yield retire_vcenter(appliances)
+        yield retire_vcenter(work.vms, work.rollback_days)
         yield detach_datastores()
     yield _unmap_datastores(plan)
 
 
-def retire_vcenter(appliances: Sequence[str] = ()) -> Step:
+def retire_vcenter(appliances: Sequence[str] = (), rollback_days: int = 0) -> Step:
+    period = "every rollback period has ended"
+    if rollback_days:
+        period = (
+            f"the rollback period of {pluralize(rollback_days, 'day')} after the last wave is over"
+        )
     return once(
         "Retire vCenter and the source VMs",
         VSPHERE,
         key="retire-vcenter",
         how=(
             Caution(
-                "Afterward, no host is left to run a source VM. Wait until every rollback "
-                "period has ended, the client has accepted every VM, and a restore from the new "
-                "cluster's backups has succeeded."
+                f"Afterward, no host is left to run a source VM. Wait until {period}, the client "
+                "has accepted every VM, and a restore from the new cluster's backups has succeeded."
             ),
             f"No wave moves {all_names(appliances)}." if appliances else "",
             "Check that only VMware's own appliances still run. Copy the templates, ISO files and "
             "unmigrated VMs that the client keeps to storage outside vSphere.",
             "Check that each migrated VM has every disk of its source VM, including those that "
-            "backups skip. Then unregister the source VMs, but keep their files and backups.",
+            "backups skip. Then unregister the source VMs, and remove their backup jobs. Keep "
+            "their files and backups.",
             "Turn off vSphere HA and Storage I/O Control, and put any vCLS VMs into retreat mode.",
             "Check that you can sign in to the Host Client as root. Then back up vCenter and shut "
             "it down, along with the other appliances, unless they also manage other hosts. In "

@@ -95,7 +95,7 @@ def _prepare(plan: Plan) -> Step:
     )
 
 
-def check_vms(route: Route) -> Step:
+def check_vms(route: Route, *, copies_vms: bool = True) -> Step:
     how: list[Instruction] = ["Look up each VM's disks and devices in Hyper-V Manager."]
     if route.has_cmdlets:
         how = [
@@ -114,7 +114,7 @@ def check_vms(route: Route) -> Step:
         "(DiskNumber), a virtual HBA or a host device must be off while it moves. If the "
         f"plan does not provide for that, agree on a window, and leave it for {wave}."
     )
-    if route.has_cmdlets:
+    if route.has_cmdlets and copies_vms:
         how.append(
             f"For such a VM, the kit has the scripts {attached_disks.DETACH} and "
             f"{attached_disks.ATTACH}, to run before and after it moves. Each begins with its "

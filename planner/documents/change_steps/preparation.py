@@ -26,7 +26,10 @@ def prepare(change: Transition, work: Prepare) -> Iterator[Step]:
     yield _record_hardware(plan) if _keeps_connections(change) else _record_settings(change)
     yield from check_vmm(change.overview)
     if work.checks_vms:  # The new cluster's build covers certificates and Kerberos.
-        yield check_vms(Route(plan, change.overview.tasks[-1].after, name=None))
+        route = Route(plan, change.overview.tasks[-1].after, name=None)
+        yield check_vms(
+            route, copies_vms=any(not wave.volumes for wave in change.overview.vm_moves)
+        )
         yield _check_cluster(change, work)
         return
     if work.tpm_vms:

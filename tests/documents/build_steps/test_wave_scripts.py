@@ -14,7 +14,7 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.work import work_stages
 from tests.change_plan.test_move_defaults import new_servers
 from tests.documents.replacements import REPLACEMENTS, replacement
-from tests.support.kept_hosts import one_kept_host, three_esxi_hosts
+from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
 
 HYPER_V_ROUTES = {
     "kept host": one_kept_host,
@@ -73,3 +73,18 @@ def test_each_printed_call_gives_its_script_exactly_its_mandatory_values(name):
             if call := re.match(r"\.\\([A-Z][\w-]+\.ps1) (.*)", line):
                 declared = re.findall(r"Mandatory = \$true\)\].* \$(\w+)", files[call[1]])
                 assert sorted(re.findall(r"(?:^| )-([A-Z]\w+) ", call[2])) == sorted(declared)
+
+
+def test_shared_disks_are_copied_to_a_node_that_is_not_the_kept_host():
+    plan = one_kept_host(hosts=[HOST | {"name": "HV01"}])
+
+    assert "$target = '\\\\HV02\\'" in wave_files(plan)["Detach-shared-disks.ps1"]
+
+
+@pytest.mark.parametrize("name", REPLACEMENTS)
+def test_kit_has_every_script_that_a_step_names(name):
+    plan = replacement(name)
+    text = " ".join(step.how for step in all_steps(plan))
+
+    for script in ("Detach-shared-disks", "Attach-shared-disks"):
+        assert script not in text or f"{script}.ps1" in wave_files(plan)

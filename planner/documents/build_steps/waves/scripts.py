@@ -81,6 +81,7 @@ def script_text(step: Step, call: ScriptCall, *, is_printed: bool) -> str:
                 paragraphs.append(part)
             elif isinstance(part, Caution):
                 paragraphs.append(f"CAUTION: {part.text}")
+        paragraphs.append(step.expected)
     comments = (
         textwrap.fill(text, WIDTH, initial_indent="# ", subsequent_indent="# ")
         for text in paragraphs

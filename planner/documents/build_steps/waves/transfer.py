@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Iterator
 
 from planner.documents.build_steps.command_line import Code, block, literal
-from planner.documents.build_steps.leaving import LOCKED_GUEST
 from planner.documents.build_steps.model import Step, run
 from planner.documents.build_steps.processor_mode import (
     MINIMUM_MODE_ADVICE,
@@ -23,6 +22,7 @@ SKIP_REFUSED = (FIND_PROBLEMS, 'if ($problems) { $refused += "$($vm.Name): $prob
 REQUIRE_OFF = "if ($vm.State -ne 'Off') { throw \"$($vm.Name) is not off.\" }"
 KEEP_OFF = "$vm | Set-VM -AutomaticStartAction Nothing"
 STOP_VM = "if ($vm.State -ne 'Off') { $vm | Stop-VM }"
+LOCKED_GUEST = "If a guest refuses because it is locked, shut it down from inside."
 STOP_APPLICATIONS = "Stop the applications first if their order matters."
 DOWNTIME_STARTS = Caution("The downtime starts here. Tell the applications' owners first.")
 ONE_COPY = Caution("The source VMs remain for a rollback. Never run a VM on both sides at once.")
