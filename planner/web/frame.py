@@ -6,12 +6,23 @@ from typing import NamedTuple
 
 from django.urls import ResolverMatch
 
+from planner.designer.running_cluster import is_description
 from planner.models import Action, Plan as PlanRow
+from planner.services.moves import has_export
 from planner.services.offers.storing import current_offer
 from planner.services.permissions import allowed_actions, is_member
 from planner.services.plans.verdicts import report_of
 from planner.web.http import PageRequest
-from planner.web.navigation import COMMENTS, PROPOSAL, SHARE, Page, areas_of, trail_to
+from planner.web.navigation import (
+    COMMENTS,
+    ENVIRONMENT,
+    PROPOSAL,
+    SCHEDULE,
+    SHARE,
+    Page,
+    areas_of,
+    trail_to,
+)
 from planner.web.project_options import ProjectOption, project_options
 from planner.web.wizard import first_run
 from planner.web.wizard.navigation import Stop, step_bar
@@ -77,7 +88,7 @@ class Frame:
     def _is_offered(self, page: Page) -> bool:
         if (page.for_team and self.is_guest) or (page.for_editors and not self.is_editable):
             return False
-        return page.when(self.plan)
+        return page.when(self.plan) or (page is ENVIRONMENT and has_export(self.loaded_row))
 
     def _link(self, page: Page) -> Link:
         current = ""
@@ -108,6 +119,14 @@ class Frame:
     def detail_links(self) -> list[Link]:
         return self._links(self.step_page.pages) if self.step_page else []
 
+    @cached_property
+    def schedule_links(self) -> list[Link]:
+        return self._links(SCHEDULE)
+
+    @property
+    def has_order_list(self) -> bool:
+        return not is_description(self.plan)
+
     @property
     def folds_details(self) -> bool:
         return sum(len(link.title) for link in self.detail_links) > MAX_UNFOLDED_LETTERS
@@ -116,7 +135,7 @@ class Frame:
     def stops(self) -> list[Stop]:
         """Return the step bar for the saved plan, whose report is cached."""
         step = self.step_page.step if self.step_page else None
-        unvisited = first_run.unvisited(self.request, self.row)
+        unvisited = first_run.unvisited(self.loaded_row)
         return step_bar(step, report_of(self.loaded_row, self.plan), unvisited)
 
     @property

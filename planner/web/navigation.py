@@ -57,6 +57,12 @@ def _has_waves(plan: Plan) -> bool:
     return plan.moves_from_hosts or (plan.is_change and bool(change_plan(plan).vm_moves))
 
 
+ENVIRONMENT = Page(  # The frame also offers it for an inventory, which is not part of the plan.
+    "Current environment",
+    "requirements/existing/",
+    "starting-from-a-vmware-export",
+    when=lambda plan: plan.is_migration or any(vm.source for vm in plan.vms),
+)
 DETAILS = {
     "project": (
         _tab("engagement", "recording-client-requirements"),
@@ -64,7 +70,7 @@ DETAILS = {
     ),
     "workload": (
         _tab("vms", "describing-special-vms"),
-        Page("Current environment", "requirements/existing/", "starting-from-a-vmware-export"),
+        ENVIRONMENT,
         _tab("operation", "setting-up-the-cluster-and-hosts"),
         _tab("recovery", "planning-disaster-recovery"),
     ),
@@ -99,6 +105,10 @@ DETAILS = {
     ),
     "addresses": (_tab("interfaces", "planning-networks-and-switches"),),
 }
+SCHEDULE = (
+    Page("Dates", "tasks/window/", "scheduling-the-work", when=_has_work),
+    Page("Waves", "move/", "planning-migration-waves", when=_has_waves),
+)
 TASK_DETAILS = (  # of the Migration step, or else of the last step
     Page(
         "Method",
@@ -106,8 +116,7 @@ TASK_DETAILS = (  # of the Migration step, or else of the last step
         "planning-migration-waves",
         when=lambda plan: plan.moves_from_hosts,
     ),
-    Page("Dates", "tasks/window/", "scheduling-the-work", when=_has_work),
-    Page("Waves", "move/", "planning-migration-waves", when=_has_waves),
+    *SCHEDULE,
 )
 SHARE = Page("Share", "access/", "sharing-a-plan")  # which the header shows as a button
 COMMENTS = Page("Comments", "comments/", "commenting-on-a-plan")

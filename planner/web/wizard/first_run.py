@@ -1,7 +1,7 @@
 """Remembers the plans that a user is taking through the wizard for the first time.
 
-On that first run, later steps are still ahead. A step that was skipped stays unvisited even after
-the run. In any other plan, every step has its answers.
+On that first run, later steps are still ahead. A step that was skipped stays unvisited for
+everybody, until an editor opens it. In any other plan, every step has its answers.
 """
 
 from collections.abc import Sequence
@@ -11,32 +11,29 @@ from planner.web.http import PageRequest
 from planner.web.wizard.steps import BEFORE_LAST, Step
 
 SESSION_KEY = "wizard_first_runs"
-UNVISITED_KEY = "wizard_unvisited"  # the session's list of (plan code, slugs)
 MAX_PLANS = 20
 
 
 def begin(request: PageRequest, row: PlanRow) -> None:
     codes = [*request.session.get(SESSION_KEY, ()), str(row.code)]
     request.session[SESSION_KEY] = codes[-MAX_PLANS:]
-    _store_unvisited(request, row, BEFORE_LAST)
+    _store_unvisited(row, BEFORE_LAST)
 
 
-def unvisited(request: PageRequest, row: PlanRow) -> list[Step]:
-    slugs = dict(request.session.get(UNVISITED_KEY, ())).get(str(row.code), ())
-    return [step for step in BEFORE_LAST if step.slug in slugs]
+def unvisited(row: PlanRow) -> list[Step]:
+    return [step for step in BEFORE_LAST if step.slug in (row.unvisited_steps or ())]
 
 
-def visit(request: PageRequest, row: PlanRow, steps: Sequence[Step]) -> None:
-    before = unvisited(request, row)
+def visit(row: PlanRow, steps: Sequence[Step]) -> None:
+    before = unvisited(row)
     after = [step for step in before if step not in steps]
     if after != before:
-        _store_unvisited(request, row, after)
+        _store_unvisited(row, after)
 
 
-def _store_unvisited(request: PageRequest, row: PlanRow, steps: Sequence[Step]) -> None:
-    slugs_by_code = dict(request.session.get(UNVISITED_KEY, ()))
-    slugs_by_code[str(row.code)] = [step.slug for step in steps]
-    request.session[UNVISITED_KEY] = list(slugs_by_code.items())[-MAX_PLANS:]
+def _store_unvisited(row: PlanRow, steps: Sequence[Step]) -> None:
+    row.unvisited_steps = [step.slug for step in steps]
+    PlanRow.objects.filter(pk=row.pk).update(unvisited_steps=row.unvisited_steps)
 
 
 def is_on(request: PageRequest, row: PlanRow) -> bool:

@@ -25,10 +25,11 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     plan = opened.plan
     if not plan.moves_from_hosts:
         return redirect("plan-wizard-result", code)
-    first_run.visit(request, opened.row, [MIGRATION])
+    if opened.editable:
+        first_run.visit(opened.row, [MIGRATION])
     change = change_plan(plan)
     context = {
-        **navigation(MIGRATION, opened.report, first_run.unvisited(request, opened.row)),
+        **navigation(MIGRATION, opened.report, first_run.unvisited(opened.row)),
         "row": opened.row,
         "plan": plan,
         "editable": opened.editable,

@@ -111,7 +111,7 @@ def _page(request: PageRequest, steps: Sequence[Step], key: str = "") -> HttpRes
 def _create(request: PageRequest, draft: Draft, plan: Plan, team: Team, key: str) -> HttpResponse:
     row = saving.create(request, draft, plan, team)
     first_run.begin(request, row)
-    first_run.visit(request, row, draft.steps)
+    first_run.visit(row, draft.steps)
     if "apply_fix" in request.POST:
         save_fix(request, draft, row)
     if key:

@@ -55,7 +55,7 @@ def _handle_steps(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step
         if request.method == "POST":  # ``open_plan`` has already refused those who may not edit
             raise ClosedOptionError
         return redirect(opened.row.get_absolute_url() + path_for_readers(steps[0]))
-    first_run.visit(request, opened.row, steps)
+    first_run.visit(opened.row, steps)
     draft, conflict, outdated = _read_draft(request, opened, steps)
     if outdated and request.htmx:
         return refuse_live_checks()
@@ -158,7 +158,7 @@ def _render(
         fixes = StepFixes(context["checks"], report, opened.terms, draft.before.others)
         context |= fixes.context(request)
     if len(draft.steps) == 1:
-        context |= navigation(draft.steps[0], report, first_run.unvisited(request, opened.row))
+        context |= navigation(draft.steps[0], report, first_run.unvisited(opened.row))
     if wants_fragment(request):
         return render_live(request, context)
     may_add_option = opened.edits_for_team and not opened.row.is_today
