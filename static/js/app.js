@@ -115,8 +115,7 @@
   // What an answer comes to is said when it has changed, not after every answer.
   document.addEventListener("htmx:oobBeforeSwap", (event) => {
     const { target, fragment } = event.detail;
-    const known = [target.textContent, document.getElementById("findings-sum")?.textContent].map((text) => text?.trim());
-    if (target.id === "findings-said" && known.includes(fragment.textContent.trim())) {
+    if (target.id === "findings-said" && target.textContent.trim() === fragment.textContent.trim()) {
       event.detail.shouldSwap = false;
     }
   });
@@ -222,19 +221,25 @@
   // The answers of a page: not left behind without a word, and not sent where nobody answers.
   const answers = document.querySelector("#answers, #reviewed-answers");
   if (answers) {
-    let unsaved = answers.hasAttribute("data-unsaved");
+    const isUnsaved = () => answers.hasAttribute("data-unsaved");
     let sending = false;
     let probing = false;
     let reached = false; // just now, also where the browser takes itself for offline
-    const change = () => {
-      unsaved = true;
-      sending = false;
+    const change = ({ target }) => {
+      if (target.type !== "search") {
+        answers.toggleAttribute("data-unsaved", true);
+        target.toggleAttribute("data-edited", true); // It no longer looks like a suggestion.
+        sending = false;
+      }
     };
+    document.querySelector("[data-discard]")?.addEventListener("click", (event) => {
+      sending = !(event.ctrlKey || event.metaKey || event.shiftKey);
+    });
     answers.addEventListener("input", change);
     answers.addEventListener("change", change);
     answers.addEventListener("submit", async (event) => {
       // The server may have stopped since the last check, so unsaved input always waits for a probe.
-      if (reached || (!unsaved && !lost && navigator.onLine)) {
+      if (reached || (!isUnsaved() && !lost && navigator.onLine)) {
         sending = true;
         return;
       }
@@ -259,7 +264,7 @@
     });
     window.addEventListener("beforeunload", (event) => {
       const comment = document.querySelector("#talk textarea:not([readonly])");
-      if ((unsaved && !sending) || comment?.value.trim()) {
+      if ((isUnsaved() && !sending) || comment?.value.trim()) {
         sending = false;
         event.preventDefault();
       }

@@ -325,6 +325,15 @@
     }
   });
 
+  // Leaving saves the table, which can remove rows. A row's link must then find its item by name.
+  form.addEventListener("click", ({ target }) => {
+    const link = target.closest(".grid:not(.has-owners) .grid-actions a");
+    const name = link?.closest("tr").querySelector("[name$='-name'], [name$='-was']");
+    if (name && form.querySelector("[name$='-gone']:checked")) {
+      link.search = new URLSearchParams({ item: name.value });
+    }
+  });
+
   form.addEventListener("input", (event) => {
     const row = event.target.matches("[name$='-name'], [name$='-owner']") && event.target.closest("tr[data-new]");
     if (row) {

@@ -7,13 +7,9 @@
 
   // Files are made from the saved proposal, which the preview no longer shows after an edit.
   const answers = document.getElementById("answers");
-  let isEdited = false;
-  for (const type of ["input", "change"]) {
-    answers.addEventListener(type, () => { isEdited = true; });
-  }
   document.addEventListener("click", (event) => {
     const button = event.target.closest("#files .btn, .download-pdf > .btn");
-    if (isEdited && button) {
+    if (button && answers.hasAttribute("data-unsaved")) {
       event.preventDefault();
       event.stopPropagation();
       const note = document.createElement("p");
@@ -62,7 +58,7 @@
       target.closest("details")?.setAttribute("open", "");
       const field = target.closest(".table-section")?.querySelector(".cell") ?? target;
       field.focus();
-    } else if (isEdited || answers.hasAttribute("data-unsaved")) {
+    } else if (answers.hasAttribute("data-unsaved")) {
       event.preventDefault();
       const value = new URLSearchParams(link.search).get("passage");
       const button = Object.assign(document.createElement("button"), { name: "passage", value, hidden: true });

@@ -20,10 +20,8 @@
   if (!form) {
     return;
   }
-  let changed = form.hasAttribute("data-unsaved");
 
   form.addEventListener("input", ({ target }) => {
-    changed = true;
     // A choice and its "Another number" field answer the same question, so the later one counts.
     const other = form.elements[`${target.name}_other`];
     if (other) {
@@ -110,7 +108,9 @@
     const active = document.activeElement;
     const { id, selectionStart, selectionEnd } = active;
     window.htmx.trigger(form, "htmx:abort");
-    changed ||= page.getElementById("answers").hasAttribute("data-unsaved");
+    if (page.getElementById("answers").hasAttribute("data-unsaved")) {
+      form.toggleAttribute("data-unsaved", true);
+    }
     for (const selector of ["#answers", "#stops", ".step > .board"]) {
       document.querySelector(selector)?.replaceChildren(...page.querySelector(selector).childNodes);
     }
@@ -181,42 +181,4 @@
       form.requestSubmit(form.querySelector(".step-nav [name=check]"));
     }
   });
-
-  // A link that leaves the step saves the changed answers on its way.
-  // Within the plan, the path is relative, because the answers may be saved as another option.
-  const planPath = document.querySelector(".plan-name")?.pathname ?? "";
-  const pathOf = ({ pathname, hash }) => pathname.replace(planPath, "") + hash;
-  const saveAndGo = (path) => {
-    const button = Object.assign(document.createElement("button"), { name: "goto", value: path, hidden: true });
-    form.append(button);
-    form.requestSubmit(button);
-  };
-  document.addEventListener("click", (event) => {
-    const link = event.target.closest("a[data-goto], .plan-header a:not(.download-status a), .step-details a");
-    if (!link || !changed || event.ctrlKey || event.metaKey || event.shiftKey) {
-      return;
-    }
-    event.preventDefault();
-    saveAndGo(link.dataset.goto ?? pathOf(link));
-  });
-
-  // The header's download saves them too, and starts once the step has been loaded again.
-  const tools = document.querySelector(".plan-tools");
-  const download = tools?.querySelector(".download-pdf > button");
-  download?.addEventListener("click", (event) => {
-    if (changed) {
-      event.preventDefault();
-      saveAndGo(pathOf({ pathname: window.location.pathname, hash: "#download" }));
-    }
-  });
-  if (download && window.location.hash === "#download") {
-    window.history.replaceState(null, "", window.location.pathname);
-    window.addEventListener("load", () => {
-      if (!download.offsetParent) {
-        tools.showPopover();
-      }
-      download.focus();
-      download.form.requestSubmit();
-    });
-  }
 })();

@@ -25,6 +25,7 @@ from planner.web.grid.section_page import findings_response, render_item, render
 from planner.web.grid.section_save import Submission, save_section, submission
 from planner.web.grid.sections import PlanSection, Tab, list_on_page, sections_of_page
 from planner.web.http import PageRequest, wants_fragment
+from planner.web.leaving import requested_url
 from planner.web.plan_access import open_plan, recoverable_form_page
 
 LAST_PAGE = "99999"  # the pager reduces this to the number of pages
@@ -98,6 +99,9 @@ def tab_page(
         actions = (find_fill_action(request.POST, grid.spec, others) for grid in lists)
         form.actions += filter(None, actions)
     if request.method == "POST" and save_section(request, opened, form, submitted):
+        announce_changes(request, form)
+        if url := requested_url(request, opened.row):
+            return redirect(url)
         return redirect_after_tab_save(request, code, form)
     extra = facts(opened.plan)
     return render_tab(request, opened, location, form, submitted, template, lists, extra)
@@ -141,11 +145,10 @@ def shows_all_columns(request: PageRequest, spec: ListSpec) -> bool:
 
 
 def redirect_after_tab_save(request: PageRequest, code: UUID, form: PageForm) -> HttpResponse:
-    """Add the success messages and return the redirect that follows saving a tab.
+    """Return the redirect that follows saving a tab.
 
     If rows were added to a paginated list, the redirect goes to its last page.
     """
-    announce_changes(request, form)
     if "mend" in request.POST:
         return redirect_to_fix_preview(request, code)
     query = request.GET.copy()
@@ -179,6 +182,11 @@ def item(
     latest_acceptances = opened.plan.accepted
     submitted = submission(request, opened)
     items = spec.items(opened.plan)
+    if wanted := request.GET.get("item"):  # The table that links here has just removed rows.
+        for position, candidate in enumerate(items, start=1):
+            if same_name(candidate.name, wanted.strip()):
+                return redirect("plan-item", code, page, kind, position)
+        return redirect(section.list_url(code, spec))
     is_new = number is None
     index = len(items) if number is None else item_position(submitted.data, items, number - 1)
     if is_new and not (spec.grows and opened.editable):
@@ -196,6 +204,8 @@ def item(
         form.actions.append(fill_empty_addresses(form, other_clusters(opened.row, request.user)))
     if request.method == "POST" and save_section(request, opened, form, submitted):
         announce_changes(request, form)
+        if url := requested_url(request, opened.row):
+            return redirect(url)
         name = spec.items(form.apply_changes())[index].name
         total = len(spec.items(submitted.saved.plan)) if submitted.saved else 0
         saved_index = saved_item_position(submitted, spec, name)

@@ -15,6 +15,7 @@ from planner.services.offers.schedule import project_calendar
 from planner.services.offers.storing import current_offer
 from planner.services.project_dates import dates_after_edit
 from planner.web.http import PageRequest, wants_fragment
+from planner.web.leaving import requested_url
 from planner.web.own_work import save_form
 from planner.web.plan_access import OpenedPlan, open_plan, recoverable_form_page
 from planner.web.stale_work import current_form
@@ -33,7 +34,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     is_post = request.method == "POST"
     edits_rows = "add_period" in request.POST or "remove_period" in request.POST
     if is_post and not (edits_rows or request.htmx) and save_form(request, opened, form):
-        return redirect(request.path)
+        return redirect(requested_url(request, opened.row) or request.path)
     if opened.editable and not form.is_bound:
         form.suggest_defaults(opened.row.team)
     plan = form.apply_to(opened.plan) if form.is_valid() else opened.plan

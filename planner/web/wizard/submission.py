@@ -1,14 +1,13 @@
 """Reads what a request to the wizard asks for: the answers, and where to go after saving."""
 
-import re
 from collections.abc import Sequence
 from typing import Any
 
 from django.urls import reverse
-from django.utils.http import url_has_allowed_host_and_scheme
 
 from planner.models import Plan as PlanRow
 from planner.web.http import PageRequest
+from planner.web.leaving import requested_url
 from planner.web.recovered_input import take_input
 from planner.web.wizard.steps import LAST, Step, steps_for
 
@@ -24,7 +23,6 @@ CARRIED = (
     "reviewed",
     "resize",
 )
-PATH_IN_PLAN = re.compile(r"(?:[a-z0-9-]+/)*(?:#download)?")
 
 
 def read_input(request: PageRequest) -> dict[str, Any]:
@@ -54,11 +52,8 @@ def destination(request: PageRequest, row: PlanRow, steps: Sequence[Step]) -> st
     if "import_vms" in request.POST:
         origin = "workload" if len(steps) == 1 else "wizard"
         return reverse("plan-requirements-import", args=[code], query={"from": origin})
-    path = request.POST.get("goto")
-    if path is not None and PATH_IN_PLAN.fullmatch(path):
-        return plan_url + path
-    if path and path.startswith("/") and url_has_allowed_host_and_scheme(path, allowed_hosts=None):
-        return path
+    if url := requested_url(request, row):
+        return url
     if len(steps) > 1:
         return plan_url + LAST.path
     all_steps = steps_for(row.document)
