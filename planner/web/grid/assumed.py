@@ -120,7 +120,7 @@ def _note(assumption: Assumption) -> str:
 
 
 def _mark_field(form: PartForm, key: str, assumption: Assumption) -> None:
-    """Give a field a dashed border, and the reason as its tooltip and accessible description."""
+    """Show a field in gray italics, with the reason as its tooltip and accessible description."""
     field, note = form[key], _note(assumption)
     field.help_text = format_html(
         '{} <span class="visually-hidden">{}</span>', field.help_text, note

@@ -128,7 +128,8 @@ class ListSpec:
     ``starters`` gives the name of the nested item that a cell in a ``list.key`` column creates.
     ``spare`` is the number of blank rows in an empty grid, and ``can_add_copies`` enables adding
     copies of an item. If ``matrix`` is true, the list is shown with a row per node and a column per
-    network instead of as a grid. A ``rare`` list that shares a tab is folded while it is empty.
+    network instead of as a grid. A ``rare`` list that shares a tab is folded while it is empty,
+    and a ``folded`` one unless it has a finding.
     ``groups`` arranges the fields of an item's page under headings. ``owner_keys`` are fields of a
     nested list's owner that its page shows with this list.
     """
@@ -148,6 +149,7 @@ class ListSpec:
     starters: tuple[tuple[str, str], ...] = ()
     matrix: bool = False
     rare: bool = False
+    folded: bool = False
     groups: tuple[FieldGroup, ...] = ()
     owner_keys: tuple[str, ...] = ()
     plural: str = ""  # the noun for several items, if the title is not that noun

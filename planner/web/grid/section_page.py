@@ -139,6 +139,11 @@ def render_tab(
         "grids": [
             (grid, LIST_NOTES.get(grid.spec.name), EXAMPLES.get(grid.spec.name)) for grid in grids
         ],
+        "open_lists": [
+            grid.spec.name
+            for grid in grids
+            if grid.spec.name == request.GET.get("list") or _is_open(grid, form, context["report"])
+        ],
         "has_parts": len(tab.grids) + len(tab.blocks) > 1,
         "suggested_names": {kinds: names for grid in grids for kinds, names in grid.names},
         "most_rows": MAX_ROWS,
@@ -146,6 +151,13 @@ def render_tab(
         "free_addresses": show_free_addresses(form, grids, others) if opened.editable else 0,
     }
     return render(request, template, context)
+
+
+def _is_open(grid: ShownGrid, form: PageForm, report: Report) -> bool:
+    if not grid.spec.folded:
+        return not grid.is_unused
+    faults = (finding for finding in report.findings if finding.level is not Level.UNKNOWN)
+    return form.is_bound or any(is_about(fault.subject, grid.spec.name) for fault in faults)
 
 
 def render_item(
