@@ -156,8 +156,9 @@ def _refusal_lines(step: Step, plan: Plan) -> Iterator[Check]:
 
 def worst_faults(report: Report) -> Checks:
     """Return only the problems that are a risk or worse, for the plan's overview."""
-    faults = [problem for problem in problems(report.plan, report) if problem.is_fault]
-    return Checks(list(_pinned_lines(faults[:USUAL_LINES])), len(faults[USUAL_LINES:]))
+    all_problems = problems(report.plan, report)
+    shown = [problem for problem in all_problems if problem.is_fault][:USUAL_LINES]
+    return Checks(list(_pinned_lines(shown)), len(all_problems) - len(shown))
 
 
 def _cause_first(problem: Problem) -> tuple[int, int]:
