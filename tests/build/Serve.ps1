@@ -11,6 +11,10 @@ while ($null -ne ($line = [Console]::In.ReadLine())) {
         }
         'commands' { Publish-StandIn $request.commands }
         'start' { Start-Script $request.path $request.on $request.parameters }
+        'type' {
+            Push-Location -LiteralPath $request.folder
+            try { Start-Script $request.path $request.on } finally { Pop-Location }
+        }
         'by hand' { Invoke-ByHand $request.act }
         'work' { , @(Invoke-ManualWork $request.name $request.arguments) }
         'set' { $world.($request.name) = $request.value }

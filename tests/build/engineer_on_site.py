@@ -62,6 +62,7 @@ class EngineerOnSite:
         self.plan, self.overview = plan, change_plan(plan)
         today = as_new(plan.baseline)
         self.cluster = delivered(today)
+        self.cluster.copy_wave_folder(plan)
         Engineer(self.cluster).build()
         self.site = Site(today)
         self._update_site()
@@ -130,8 +131,7 @@ class EngineerOnSite:
         if not code:
             return
         code = filled_in(wrapped([self.task_line])[0], answers) + code
-        (self.cluster.folder / "Typed.ps1").write_text(self._look_up(code, node), "utf-8")
-        answer = self.cluster.start("Typed.ps1", node)
+        answer = self.cluster.type_in(self._look_up(code, node), node)
         self._check_vms()
         if errors := answer["errors"] + [line for line in answer["said"] if "timed out" in line]:
             raise CommandError(*errors)

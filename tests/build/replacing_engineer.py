@@ -6,7 +6,8 @@ from planner.documents.build_steps.beside_cluster import built_plan
 from planner.documents.build_steps.hyper_v_migration import FIRST_STEP
 from planner.documents.build_steps.plan_terms import BLOCK
 from planner.documents.build_steps.psd1 import Shown, write
-from planner.documents.content.steps import Commands
+from planner.documents.build_steps.vm_data import TEST_VM
+from planner.documents.content.steps import Commands, prose
 from tests.build.engineer_on_site import EngineerOnSite
 from tests.build.hardware import server
 from tests.build.server_room import cables_of
@@ -36,6 +37,7 @@ class ReplacingEngineer(EngineerOnSite):
         self.old_nodes = [node.name for node in plan.baseline.nodes]
         self.new_nodes = [node.name for node in plan.nodes]
         self.is_on_new_cluster = False
+        self.has_test_vm = False
         super().__init__(delivered, plan)
         self._work("Rename-Workload", Names=VM_NAMES)
         self.write_guest_data()
@@ -86,9 +88,13 @@ class ReplacingEngineer(EngineerOnSite):
         self._type(replace(self.cluster.steps[0], body=(Commands((code,)),)), node, self.answers)
 
     def degradations(self):
-        """Leave out the old cluster, on which the originals of moved VMs stay off."""
+        """Leave out the old cluster, on which the originals of moved VMs stay off.
+
+        The simulated test VM is off too, until a step says to delete it.
+        """
         self.go_to(self.new_nodes[0])
-        return super().degradations()
+        expected = [f"{TEST_VM} is Off."] if self.has_test_vm else []
+        return [line for line in super().degradations() if line not in expected]
 
     def do(self, task, *actions):
         if task.kind == "build_cluster":
@@ -112,6 +118,7 @@ class ReplacingEngineer(EngineerOnSite):
         # Following every cable after each command of the build would take several times as long.
         self.cluster.ask("set", name="Site", value=None)
         Engineer(self.cluster, printed_plan=self.plan, answers=self.answers).build(until=FIRST_STEP)
+        self.has_test_vm = True
         self._update_site()
         self._connect_clusters()
 
@@ -128,6 +135,8 @@ class ReplacingEngineer(EngineerOnSite):
                 self._type(step, computer, self.answers)
 
     def _type(self, step, node, answers):
+        if step.action == "remove-volumes":  # The manual work comes before the commands.
+            self._delete_test_vm(step)
         self.go_to(node)
         super()._type(step, node, answers)
 
@@ -142,6 +151,15 @@ class ReplacingEngineer(EngineerOnSite):
     def _do_map_luns(self, task, _step):
         for volume, _ in task.work.volumes:
             self.map_lun(volume.name, self.old_nodes if self.is_rollback else self.new_nodes)
+
+    def _delete_test_vm(self, step):
+        assert "Delete the test VM" in prose(step.body)
+        self.go_to(self.new_nodes[0])
+        self.cluster.ask("by hand", act={"do": "delete vm", "name": TEST_VM})
+        self.has_test_vm = False
+
+    def _do_hand_over(self, _task, step):
+        self._delete_test_vm(step)
 
     def _do_remove_volumes(self, _task, _step):
         for name in built_plan(self.plan).volume_by_name.keys() - self.plan.volume_by_name.keys():

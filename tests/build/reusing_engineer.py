@@ -77,8 +77,7 @@ class ReusingEngineer(Engineer):
         for computer in computers or named or [DOMAIN_CONTROLLER]:
             if code := "\n".join(self.typed(printed, computer)):
                 assert computer in {*self.computers, DOMAIN_CONTROLLER}, (step.key, computer)
-                (self.cluster.folder / "Typed.ps1").write_text(code, "utf-8")
-                answer = self.cluster.start("Typed.ps1", computer)
+                answer = self.cluster.type_in(code, computer)
                 lost = [line for line in answer["said"] if named and "timed out" in line]
                 if errors := answer["errors"] + lost:
                     raise CommandError(step.key, computer, *errors)

@@ -16,6 +16,7 @@ from planner.documents.build_steps.storage_data import min_path_count
 from planner.documents.build_steps.vm_data import TEST_VM, vm_names
 from planner.documents.cluster_report_script import NAME as SCRIPT
 from planner.documents.host_turns import first_node_names
+from planner.documents.wave_folder import wave_folder
 from planner.importers.cluster_report import read_cluster_report
 from tests.build.hardware import server
 from tests.documents.build_steps.commands import commands_of
@@ -100,7 +101,9 @@ class Cluster:
     def __init__(self, simulation, plan, folder, language="en-US"):
         self.simulation, self.folder = simulation, folder
         self.files = folder.with_name("simulated-files")
+        self.waves = folder / "waves"
         self.switch_to(plan)
+        self.copy_wave_folder(plan)
         servers = [server(plan, node, number) for number, node in enumerate(plan.nodes, start=1)]
         controller = {"Present": DOMAIN_CONTROLLER, "Name": DOMAIN_CONTROLLER}
         servers.append(controller | {"Nics": [{}], "Registry": {}, "Hardware": {}})
@@ -136,6 +139,12 @@ class Cluster:
         self.plan = plan
         self.steps = [step for stage in steps(plan) for step in stage.steps]
 
+    def copy_wave_folder(self, plan):
+        shutil.rmtree(self.waves, ignore_errors=True)
+        self.waves.mkdir()
+        for name, data in wave_folder(plan).items():
+            (self.waves / name).write_bytes(data)
+
     def step(self, key):
         return next(step for step in self.steps if step.key == key)
 
@@ -168,6 +177,13 @@ class Cluster:
         if asks and "WhatIf" not in parameters:
             parameters.setdefault("Confirm", False)
         return self.ask("start", path=str(found), on=node, parameters=parameters, typed=typed)
+
+    def type_in(self, code, node, *, typed=""):
+        """Run commands in a new session in the kit's waves folder, and respond like ``start``."""
+        path = self.folder / "Typed.ps1"
+        path.write_text(code, "utf-8")
+        place = {"on": node, "folder": str(self.waves)}
+        return self.ask("type", path=str(path), typed=typed, **place)
 
     def file(self, script):
         """Return the path of a script, given its name with or without the step number."""

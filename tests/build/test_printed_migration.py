@@ -19,7 +19,7 @@ from tests.documents.change_steps.changes import sound
 HOST = "SOLO"
 WAVES = {
     "live": ["Web1", "Web[1]"],
-    "refused": ["App[1]", "Files", "Mail"],
+    "refused": ["App[1]", "Files", "R&D's $hop"],
     "export": ["AD/DNS", "AD:DNS"],
     "disks": ["PRN", "Zoë's *old* PC."],
 }
@@ -56,9 +56,8 @@ class MigratingEngineer:
         for step in map(self.cluster.step, keys):
             boxes = [box for box in wrapped(step.body) if isinstance(box, Commands)]
             code = "".join(filled_in(box, self.answers) for box in boxes)
-            (self.cluster.folder / "Typed.ps1").write_text(code, "utf-8")
             computer = on or (HOST if step.where == EXISTING_HOSTS else self.nodes[0])
-            if errors := self.cluster.start("Typed.ps1", computer)["errors"]:
+            if errors := self.cluster.type_in(code, computer)["errors"]:
                 raise CommandError(*errors)
 
     def interrupt(self, key, cmdlet):
@@ -96,15 +95,49 @@ def _move_wave_with_one_refused_vm(engineer):
     engineer.do("shut-down-wave", "live-migrate-source-vms", "cluster-migrated-vms")
 
 
+def _assert_scripts_stop_without_a_value(engineer):
+    """The scripts have a recorded wave to work on, but the engineer skips every prompt."""
+    cluster = engineer.cluster
+    share = f"-MigrationShare {engineer.answers['<migration share>']}"
+    record = rf".\Record-VMs-and-hardware.ps1 {share} -WaveName other -Destination D:"
+    move = rf".\Move-running-VMs.ps1 {share}"
+    before = cluster.ask("state")
+
+    for call, typed, parameter in (
+        (move, "\n", "WaveName"),
+        (f"{move} -WaveName ''", "", "WaveName"),
+        (f"{move} -WaveName $misspelled", "", "WaveName"),
+        (record, "\n", "VMNames"),
+        (f"{record} -VMNames Files, ''", "", "VMNames"),
+    ):
+        answer = cluster.type_in(call, HOST, typed=typed)
+        (error,) = answer["errors"]
+        assert f"Cannot bind argument to parameter '{parameter}'" in error
+        assert answer["changes"] == 0
+    assert cluster.ask("state") == before
+
+
+def _paste_script(engineer, name, wave):
+    """Follow the README's advice for a site that does not allow scripts."""
+    text = (engineer.cluster.waves / name).read_text("utf-8-sig")
+    share = engineer.answers["<migration share>"].strip("'")
+    typed = f"{share}\n{wave}\n"
+    assert engineer.cluster.type_in(f"& {{\n{text}}}", HOST, typed=typed)["errors"] == []
+
+
 def test_vms_of_a_standalone_host_arrive_in_every_way(delivered):
     engineer = MigratingEngineer(delivered)
     cluster, nodes = engineer.cluster, engineer.nodes
     before = engineer.running([HOST])
 
     engineer.record("live")
+    _assert_scripts_stop_without_a_value(engineer)
     engineer.interrupt("live-migrate-source-vms", "Move-VM")
     assert engineer.running(nodes, "priority") == {"Web1": 2000}
-    engineer.do("record-wave", "live-migrate-source-vms", "cluster-migrated-vms")
+    engineer.do("record-wave")
+    _paste_script(engineer, "Move-running-VMs.ps1", "live")
+    assert set(engineer.running(nodes)) == set(WAVES["live"])
+    engineer.do("cluster-migrated-vms")
 
     _move_wave_with_one_refused_vm(engineer)
 

@@ -4,6 +4,7 @@ from contextlib import contextmanager
 
 import pytest
 
+from planner.documents.build_steps.psd1 import write
 from planner.documents.change_steps import task_steps
 from tests.build.engineer_on_site import CommandError, OutageError
 from tests.build.replacing_engineer import VM_NAMES, ReplacingEngineer
@@ -96,7 +97,7 @@ def assert_wave_can_be_resumed_repeated_and_undone(engineer, wave, failures, *, 
     assert engineer.vms_on(engineer.old_nodes) == {name: expected[name] for name in names_in(wave)}
 
 
-def assert_replacement_finishes(engineer, wave):
+def assert_replacement_finishes(engineer, wave, move=ReplacingEngineer.do):
     # Writing twice tells the current disks from those of the first attempt.
     engineer.write_guest_data()
     engineer.write_guest_data()
@@ -105,14 +106,14 @@ def assert_replacement_finishes(engineer, wave):
     with pytest.raises(CommandError, match="Not migrated"):
         engineer.do(retirement, "destroy-cluster")
 
-    engineer.do(wave)
+    move(engineer, wave)
     with forgotten_vm(engineer), pytest.raises(CommandError, match="Not migrated: Forgotten"):
         engineer.do(retirement, "destroy-cluster")
     engineer.do(retirement)
 
     assert set(before) == set(VM_NAMES.values())
     assert engineer.vms_on(engineer.new_nodes) == before
-    assert engineer.degradations() == []
+    assert (engineer.degradations(), engineer.has_test_vm) == ([], False)
 
 
 @pytest.mark.parametrize("name", ["new_array", "shares"])
@@ -140,6 +141,23 @@ def test_live_migration_and_its_rollback_stop_no_vm(delivered, name):
     assert not [line for line in engineer.cluster.ask("log") if "Stop-VM" in line]
 
 
+def move_with_unplanned_shared_disk(engineer, wave):
+    """The plan prints no steps for this disk, so the engineer takes the scripts from the kit."""
+    actions = [step.action for step in task_steps(engineer.plan, wave)]
+    assert not {"detach-disks", "attach-disks"} & set(actions)
+    values = (
+        f"-MigrationShare <migration share> -WaveName {write(wave.work.name)} "
+        "-DiskFolder <new folder for shared disks>"
+    )
+    move = actions.index("move-stopped-vms")
+
+    engineer.do(wave, *actions[:move])
+    engineer.improvise(rf".\Detach-shared-disks.ps1 {values}", engineer.old_nodes[0])
+    engineer.do(wave, actions[move])
+    engineer.improvise(rf".\Attach-shared-disks.ps1 {values}", engineer.new_nodes[0])
+    engineer.do(wave, *actions[move + 1 :])
+
+
 def test_stopped_vms_take_their_shared_disk_to_another_vendor(delivered):
     engineer, wave = after_the_pilot(delivered, "other_vendor")
     failures = {"shut-down-wave": ["Stop-VM"], "move-stopped-vms": ["Move-VM"]}
@@ -152,7 +170,7 @@ def test_stopped_vms_take_their_shared_disk_to_another_vendor(delivered):
     )
     for outdated_record in engineer.cluster.files.glob("mapped/*/*/Web*.xml"):
         outdated_record.unlink()
-    assert_replacement_finishes(engineer, wave)
+    assert_replacement_finishes(engineer, wave, move_with_unplanned_shared_disk)
 
 
 @pytest.mark.parametrize(

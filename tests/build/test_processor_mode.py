@@ -36,8 +36,7 @@ def with_minimum_features(cluster):
 
 
 def type_in(cluster, code):
-    (cluster.folder / "Typed.ps1").write_text(code, "utf-8")
-    answer = cluster.start("Typed.ps1", "HV01")
+    answer = cluster.type_in(code, "HV01")
     assert answer["errors"] == []
     return answer["said"]
 
