@@ -79,12 +79,12 @@ def from_change_tasks(document):
         boxes = (
             " ".join(box.lines) for step in steps for box in step.body if isinstance(box, Commands)
         )
-        calls = [code for code in boxes if "RecordVMs -" in code]
+        calls = [code for code in boxes if "Record-VMs" in code]
         dates = re.findall(r"When: (.{40})", plain(" ".join(texts_of(section.body))))
         for index, when in enumerate(dates if calls else ()):
             facts = {"starts_on": days(when)["starts_on"]}
-            if len(calls) == len(dates) and "-Names '" in calls[index]:  # Typed VMs have blanks.
-                facts["vms"] = sorted(re.findall(r"(?:-Names|,)\s+'(\w+)'", calls[index]))
+            if len(calls) == len(dates) and "-VMNames '" in calls[index]:  # Typed VMs have blanks.
+                facts["vms"] = sorted(re.findall(r"(?:-VMNames|,)\s+'(\w+)'", calls[index]))
             yield facts
 
 

@@ -6,9 +6,13 @@ import pytest
 
 from planner.core.plan import VERSIONS
 from planner.documents.build_steps.script_files import FOLDER
+from planner.documents.wave_folder import wave_folder
 from tests.build.collect_signatures import FILE
 from tests.build.kits import KITS
+from tests.change_plan.test_move_defaults import new_servers
 from tests.documents.build_steps.commands import commands_of
+from tests.documents.replacements import replacement
+from tests.support.kept_hosts import one_kept_host
 
 SIGNATURES = json.loads(FILE.read_bytes())["cmdlets"]
 # The sources lack these. The first two exist as cmdlets only in Windows Server 2008 R2.
@@ -121,6 +125,26 @@ def test_calls_in_scripts_fit_a_parameter_set_of_the_real_cmdlet(simulation):
     texts = [path.read_text("utf-8") for path in FOLDER.glob("*.ps1")]
 
     assert [fault for text in texts for fault in simulation.ask("calls", script=text)] == []
+
+
+def test_wave_scripts_set_their_variables_fit_the_real_cmdlets_and_run_on_powershell_4(simulation):
+    replacements = ("new_array", "other_vendor", "shares", "workgroup", "2012r2", "handover")
+    plans = (one_kept_host(), new_servers(), *map(replacement, (*replacements, "2012r2_handover")))
+    files = (file for plan in plans for file in wave_folder(plan).items())
+    names = {data.decode("utf-8-sig"): name for name, data in files if name.endswith(".ps1")}
+
+    faults = [
+        (name, fault)
+        for text, name in names.items()
+        for fault in (
+            *simulation.ask("faults", script=text, common=""),
+            *simulation.ask("calls", script=text),
+            *simulation.ask("parts", script=text)["later"],
+        )
+    ]
+
+    assert len(names) > 30
+    assert faults == []
 
 
 @pytest.mark.parametrize(

@@ -16,7 +16,7 @@ from planner.documents.content.steps import StepBlock
 from planner.documents.printing import build_plan_document
 from planner.documents.proposal.change_days import suggested_phases
 from planner.documents.shared_hardware import new_ports
-from tests.documents.build_steps.printed_commands import exists, printed_cmdlets
+from tests.documents.build_steps.printed_commands import executed_lines, exists, printed_cmdlets
 from tests.documents.conftest import INFO
 from tests.documents.proposal import test_promises as proposal
 from tests.documents.replacements import REPLACEMENTS, replacement, without_last_vm
@@ -59,7 +59,7 @@ def test_every_step_is_unique_and_uses_cmdlets_of_its_cluster(name):
     assert len({step.key for step in steps}) == len({step.number for step in steps}) == len(steps)
     for step in steps:
         side = plan.baseline if "HD-HV1" in step.nodes else plan
-        used = {pair for line in step.commands for pair in printed_cmdlets(line)}
+        used = {pair for line in executed_lines(step.body) for pair in printed_cmdlets(line)}
         assert {pair for pair in used if not exists(side.windows_server, pair)} == set(), step.key
 
 
@@ -121,10 +121,10 @@ def test_refused_processor_leads_to_compatibility_mode():
 def test_no_wave_has_an_invented_vm_name_in_its_commands():
     plan = replacement("new_array")
 
-    calls = [line for step in steps_of(plan) for line in step.commands if "RecordVMs -" in line]
+    calls = [line for step in steps_of(plan) for line in step.commands if "Record-VMs" in line]
 
     assert len(calls) > 1
-    assert all("-Names <VMs of task " in call for call in calls)
+    assert all("-VMNames <VMs of task " in call for call in calls)
 
 
 def test_kept_switches_get_only_the_new_cables():
@@ -196,9 +196,10 @@ def test_handover_needs_free_space_for_every_lun_that_the_build_creates():
 
 
 def test_handover_leaves_the_start_action_in_the_configuration_that_moves():
-    commands = steps_for("handover", "move_vms")["remove-roles"].commands
+    commands = "\n".join(executed_lines(steps_for("handover", "move_vms")["remove-roles"].body))
 
-    assert not [line for line in commands if "AutomaticStartAction" in line]
+    assert "Remove-ClusterGroup" in commands
+    assert "AutomaticStartAction" not in commands
 
 
 def test_steps_of_the_waves_are_numbered_in_order():

@@ -7,6 +7,7 @@ import re
 
 from tests.change_plan.kept_hosts.site_facts import VCENTER, homes
 from tests.change_plan.kept_hosts.task_opinion import erased_hosts, host_moves
+from tests.documents.build_steps.printed_commands import executed_lines
 
 PRESENTING = ("check-luns", "zone")  # the actions that map the cluster's LUNs to servers
 FAILOVER_TESTS = ("move-csvs", "test-vm-migration", "test-drain")
@@ -39,7 +40,7 @@ class Walk:
 
     def take(self, step):
         task = self.tasks.get(step.task_key)
-        commands = "\n".join(step.commands)
+        commands = "\n".join(executed_lines(step.body))
         yield from self._check_servers(step, commands)
         yield from self._check_luns(step, task, commands)
         yield from self._check_validation(step, task)

@@ -3,6 +3,8 @@
 import re
 from functools import cache
 
+from planner.documents.build_steps.waves.scripts import ScriptCall
+from planner.documents.content.steps import Commands
 from tests.documents.build_steps.commands import (
     ELSEWHERE,
     IN_2008R2,
@@ -22,6 +24,15 @@ from tests.documents.build_steps.powershell_tokens import powershell
 PLACEHOLDER = re.compile(r"<[^<>]+>")
 CMDLET = re.compile(r"[A-Z][A-Za-z]+-[A-Z][A-Za-z0-9]+")
 OPENING, CLOSING = {"(", "{", "$(", "@(", "@{", "["}, {")", "}", "]"}
+
+
+def executed_lines(body):
+    """Yield the printed commands of a step's body, and those of the wave scripts that they call."""
+    for part in body:
+        if isinstance(part, Commands):
+            yield from part.lines
+        if isinstance(part, ScriptCall):
+            yield from part.program.splitlines()
 
 
 @cache

@@ -17,7 +17,7 @@ from planner.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.documents.build_steps.script_files import script_text
 from planner.documents.build_steps.troubleshooting import remedies
 from planner.documents.chapters.operation import duties
-from planner.documents.content.steps import Commands, instructions
+from planner.documents.content.steps import instructions
 from tests.documents.build_steps.plans import (
     all_plans,
     by_key,
@@ -28,7 +28,7 @@ from tests.documents.build_steps.plans import (
     with_bitlocker,
 )
 from tests.documents.build_steps.powershell_tokens import powershell
-from tests.documents.build_steps.printed_commands import exists, printed_cmdlets
+from tests.documents.build_steps.printed_commands import executed_lines, exists, printed_cmdlets
 from tests.documents.corpus import for_every_plan, plan_named
 
 
@@ -40,7 +40,7 @@ def missing_cmdlets(plan):
         *(test.body for _, group in numbered_tests(plan) for test in group),
         *(instructions(e.how) for e in remedies(plan) if e.key in keys),
     )
-    lines = (line for body in bodies for e in body if isinstance(e, Commands) for line in e.lines)
+    lines = (line for body in bodies for line in executed_lines(body))
     return {pair for line in lines for pair in printed_cmdlets(line) if not exists(version, pair)}
 
 
