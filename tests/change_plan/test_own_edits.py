@@ -18,6 +18,7 @@ from planner.documents.change_steps import task_steps
 from planner.schema import OwnTask, TaskEdit
 from tests.change_plan.own_work import LARGE_NODE, SMALL_NODE, improved, with_work
 from tests.change_plan.test_tasks import more_memory, sound
+from tests.support.kept_hosts import fully_validated
 
 SWITCH, CABLES = "add_switch.new-switch-1", "cable_array.array-1.new-switch-1"
 SUGGESTED = ["prepare", SWITCH, CABLES, SMALL_NODE, LARGE_NODE, "validate"]
@@ -138,7 +139,7 @@ def test_omitted_switch_test_still_removes_the_temporary_vlans():
 def test_task_that_changes_the_cluster_cannot_be_left_out():
     plan = edited(add_node(sound()), "add_node.new-node-1", omitted_because="No time")
 
-    assert keys(plan) == keys(add_node(sound()))
+    assert keys(plan) == keys(fully_validated(add_node(sound())))
     assert "is not left out" in warnings(plan)[0]
 
 

@@ -22,6 +22,7 @@ from planner.recommendation import recommend
 from tests.change_plan.invariants import assert_sound
 from tests.recommendation.designs import client_cluster
 from tests.support.edits import edited, on_every_node
+from tests.support.kept_hosts import fully_validated
 from tests.support.running import running_cluster
 
 FREE_LAYOUT = {"cards": None, "ports": None, "networks": None, "storage_cabling": None}
@@ -246,11 +247,11 @@ def test_compatibility_mode_precedes_a_new_node_and_stops_every_vm():
 
 
 def test_full_validation_has_its_own_downtime_but_not_in_a_pool():
-    changes = change_plan(add_node(sound()))
+    changes = change_plan(fully_validated(add_node(sound())))
 
     assert (changes.without_full_validation.downtime, changes.downtime) == ("none", "all")
     assert changes.downtime_statement.startswith("The change itself stops no VM. Microsoft asks")
-    assert change_plan(add_node(pool(3))).downtime == "none"
+    assert change_plan(fully_validated(add_node(pool(3)))).downtime == "none"
 
 
 @pytest.mark.parametrize(

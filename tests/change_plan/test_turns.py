@@ -15,7 +15,13 @@ from planner.change_plan.new_cluster.wave_editing import WaveEditError, with_vms
 from planner.change_plan.overview import change_overview
 from planner.core.formatting import gib
 from planner.schema import OwnTask, OwnWork, TaskEdit, Vm, VmDisk, VmSource
-from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts, with_older_guests
+from tests.support.kept_hosts import (
+    HOST,
+    one_kept_host,
+    three_esxi_hosts,
+    with_older_guests,
+    with_whole_rollback_period,
+)
 
 DATES = ProjectDates(datetime.date(2040, 3, 5))
 FULL = "40 x 2/16/50"  # These need two of the three ESXi hosts.
@@ -51,7 +57,7 @@ def moved(plan, key, *, is_earlier=True):
 
 
 def test_single_host_joins_a_week_after_its_last_vm_has_left():
-    plan = with_older_guests(one_host())
+    plan = with_whole_rollback_period(with_older_guests(one_host()))
     change = dated_tasks(plan, DATES)
     (reuse,) = reuses(change)
     first_cluster = change.find("build_cluster").work.cluster

@@ -254,6 +254,7 @@ def test_program_that_knows_no_migration_never_removes_it(rows, ann):
 
 def test_live_waves_stay_in_the_window_that_was_entered_for_them(team, alice):
     plan = quick_start({"scenario": "hyper_v_migration", "vms": "12 x 2/8/100"})
+    plan = replace(plan, migration=None)  # Version 1.4.0 had no such section.
     row = create_plan(team=team, plan=plan, by=alice)
     row.moves.create(settings={"waves": {"first_day": "2040-04-07", "start_hour": 18}})
     PlanRow.objects.update(separate_move_until=1)

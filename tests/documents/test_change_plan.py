@@ -34,6 +34,7 @@ from tests.documents.change_steps.changes import CHANGES, change, sound
 from tests.documents.conftest import INFO, ISSUED
 from tests.documents.corpus import texts_of
 from tests.project.test_text_stays_text import no_pictures
+from tests.support.kept_hosts import fully_validated
 
 
 def text_of(plan, part=None, info=INFO):
@@ -274,7 +275,7 @@ def test_subtitle_names_an_upgrade_that_comes_with_new_servers():
 
 @pytest.mark.parametrize(("place", "is_needed"), [("inside", True), ("outside", False)])
 def test_approver_learns_that_the_full_validation_needs_a_domain_controller(place, is_needed):
-    plan = add_node(sound(domain_controllers=place))
+    plan = fully_validated(add_node(sound(domain_controllers=place)))
 
     for text in (text_of(plan, "summary"), client_downtime(change_plan(plan))):
         assert ("must first run outside the cluster" in text) is is_needed

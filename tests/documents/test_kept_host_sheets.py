@@ -13,7 +13,8 @@ from planner.core.paths import with_value
 from planner.core.project_dates import ProjectDates
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.conversion.procedure import ROLL_BACK
-from planner.documents.build_steps.kept_hosts.esxi import empty_esxi_host, release_datastores
+from planner.documents.build_steps.kept_hosts.esxi import empty_esxi_host
+from planner.documents.build_steps.move import retire_hosts
 from planner.documents.build_steps.step_list import step_data
 from planner.documents.chapters.approval import erasure_warning
 from planner.documents.chapters.cover import cover
@@ -141,12 +142,14 @@ def test_datastores_are_detached_once_while_an_esxi_host_still_runs(retires_a_ho
     hosts = [{"name": "ESX1 to ESX3", "becomes_node": True}, {"name": "OLD", "server": "384 GB"}]
     plan = three_esxi_hosts(hosts=hosts) if retires_a_host else esxi()
     keys = [step.key for turn in host_turns(plan) for step in empty_esxi_host(plan, turn.task)]
-    keys += [step.key for step in release_datastores(plan, change_plan(plan).retirement)]
+    keys += [step.key for step in retire_hosts(plan, change_plan(plan).retirement.work)]
 
     earlier = keys[: keys.index("detach-datastores")]
+    last_mask = max(index for index, key in enumerate(keys) if key == "mask-host")
     assert (keys.count("detach-datastores"), keys.count("mask-host")) == (1, 3)
     assert earlier.count("remove-esxi-host") == (3 if retires_a_host else 2)
-    assert (earlier[-1], keys[-1]) == ("retire-vcenter", "unmap-datastores")
+    assert earlier[-1] == "retire-vcenter"
+    assert keys.index("unmap-datastores") > max(keys.index("detach-datastores"), last_mask)
 
 
 def test_cover_of_a_refused_plan_gives_the_reason_and_does_not_promise_a_build():

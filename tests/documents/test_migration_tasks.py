@@ -28,7 +28,7 @@ TOOLS = {
     "instant_recovery": "Quick Backup",
     "scvmm": "Convert Virtual Machine",
     "starwind": "StarWind",
-    "wac": "Windows Admin Center",
+    "wac": "Keep the browser signed in",
     "guest": "Install each application",
 }
 
@@ -111,7 +111,7 @@ def test_wave_refers_to_its_steps_by_number_including_own_steps():
     ("task", "step"),
     [
         ("prepare", "review-source-vms"),
-        ("build_cluster", "hand-over"),
+        ("build_cluster", "run-acceptance-tests"),
         ("move_vms.pilot", PILOT),
         ("retire_cluster", "decommission-platform"),
     ],

@@ -4,6 +4,7 @@ import json
 from dataclasses import replace
 
 from planner.change_plan.editing import with_full_validation
+from planner.core.paths import with_value
 from planner.designer.answering import derive
 from planner.designer.questions.answer_file import read_answers
 
@@ -63,6 +64,11 @@ def standalone_hosts(count, **answers):
 def fully_validated(plan):
     """Select the validation of the production disks, which stops all VMs."""
     return replace(plan, work=with_full_validation(plan.work, is_selected=True))
+
+
+def with_whole_rollback_period(plan):
+    """Drop the shorter wait before a kept host is erased, which plans from 1.6.0 do not have."""
+    return with_value(plan, "migration/kept_host_wait_days", None)
 
 
 def with_ordered_memory(plan, memory_gib):

@@ -4,6 +4,7 @@ It carries out each task's work itself, and compares the result with what the ta
 check yields the name of an invariant and a description of the breach.
 """
 
+from calendar import SATURDAY
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from itertools import pairwise
@@ -236,9 +237,23 @@ def _controller_could_stay(site, history):
     )
 
 
+def _earliest_rollback_end(site, change, wave):
+    """Only a Hyper-V host whose waves all move live may be erased after the shorter wait."""
+    choices, end = site.plan.migration, change.rollback_end(wave)
+    if choices.rollback_days is not None:
+        return wave.ends_on + timedelta(choices.rollback_days)
+    waves = [other for other in change.waves if change.rollback_end(other) is end]
+    is_live = not site.is_vmware and not any(other.work.needs_shutdown for other in waves)
+    if choices.kept_host_wait_days is None or not (is_live and erased_hosts(end)):
+        return wave.ends_on + timedelta(USUAL_ROLLBACK_DAYS)
+    day, days_left = wave.ends_on + timedelta(1), choices.kept_host_wait_days
+    while days_left:
+        days_left -= day.weekday() < SATURDAY
+        day += timedelta(1)
+    return day
+
+
 def check_rollback(site, change, history):
-    days = site.plan.migration.rollback_days
-    period = timedelta(USUAL_ROLLBACK_DAYS if days is None else days)
     promises = []  # each wave with the hosts that its VMs came from
     can_all_return = True
     for task, before, after in history:
@@ -246,7 +261,7 @@ def check_rollback(site, change, history):
         if task.kind == "move_vms":
             promises.append((task, {vm: before.waiting.get(vm) for vm in task.work.vms}))
             deadline = change.rollback_deadline(task)
-            if deadline is None or deadline < task.ends_on + period:
+            if deadline is None or deadline < _earliest_rollback_end(site, change, task):
                 yield "rollback", f"{task.key} does not get its rollback period"
         promises = [(wave, vms) for wave, vms in promises if change.rollback_end(wave) is not task]
         returning = {vm: host for _, sources in promises for vm, host in sources.items()}

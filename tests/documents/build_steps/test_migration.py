@@ -28,7 +28,6 @@ def test_vmware_migration_converts_vms_after_cluster_is_accepted_with_test_vm():
         found,
         "create-test-vm",
         "run-acceptance-tests",
-        "hand-over",
         "prepare-migration",
         "remove-vmware-tools",
         "convert-vms",
@@ -37,7 +36,11 @@ def test_vmware_migration_converts_vms_after_cluster_is_accepted_with_test_vm():
         "verify-migrated-vms",
         "roll-back-migration",
         "set-vm-placement",
+        "retire-vcenter",
+        "detach-datastores",
+        "unmap-datastores",
         "decommission-platform",
+        "hand-over",
     )
     assert "prepare-migration" not in by_key(NEW)
 

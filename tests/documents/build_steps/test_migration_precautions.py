@@ -5,6 +5,7 @@ import re
 import pytest
 
 from planner.change_plan import change_plan
+from planner.core.paths import with_value
 from planner.diagrams.ethernet import ethernet_topology
 from planner.documents.acceptance.rounds import acceptance_rounds
 from planner.documents.chapters.migration_schedule import migration_schedule
@@ -34,7 +35,8 @@ def test_schedule_lists_every_step_once(site):
 
 
 def test_schedule_keeps_the_preparation_out_of_the_first_outage():
-    plan = with_older_guests(one_kept_host())
+    """A plan without hours for the preparation does not have those steps in its build task."""
+    plan = with_value(with_older_guests(one_kept_host()), "migration/setup_hours", None)
     all_steps = listed(plan)
     restart = next(step for step in all_steps if step.task_key == "change_settings.compatibility")
     table = next(block for block in migration_schedule(plan, INFO) if isinstance(block, Table))

@@ -15,7 +15,13 @@ from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.preparation import prepare
 from planner.rules import check
 from tests.change_plan.test_dates import MARCH
-from tests.support.kept_hosts import HOST, one_kept_host, standalone_hosts, three_esxi_hosts
+from tests.support.kept_hosts import (
+    HOST,
+    one_kept_host,
+    standalone_hosts,
+    three_esxi_hosts,
+    with_whole_rollback_period,
+)
 from tests.support.offers import offer_for
 from tests.support.running import running_cluster
 
@@ -75,7 +81,7 @@ def test_older_guests_get_the_mode_on_their_host(guest):
 @pytest.mark.parametrize(("version", "days"), [("2019", 8), ("2022", 0)])
 def test_typed_vms_restart_once_between_the_join_and_its_tests(version, days, even_waves):
     plan = one_kept_host(hosts=[HOST | {"windows_server": version}])
-    plan = with_value(plan, "work/even_waves", even_waves)
+    plan = with_value(with_whole_rollback_period(plan), "work/even_waves", even_waves)
     change = dated_tasks(plan, MARCH)
     wave = change.waves[-1]
     join, restart, tests = change.tasks[wave.number :]

@@ -12,8 +12,10 @@ from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.planned_changes import add_node, upgrade_windows
 from planner.documents.change_steps import task_steps, way_back_steps
 from planner.documents.work import work_stages
+from tests.documents.build_steps.printed_commands import executed_lines
 from tests.documents.change_steps.changes import change, sound
 from tests.documents.change_steps.reading import actions, first_task, steps_of, text_of
+from tests.support.kept_hosts import fully_validated
 
 
 def test_shutdown_explains_a_locked_guest_without_forcing_it():
@@ -21,19 +23,21 @@ def test_shutdown_explains_a_locked_guest_without_forcing_it():
     steps = [step for task in change_plan(plan).tasks for step in task_steps(plan, task)]
     migration = clusterwright.quick_start({"scenario": "hyper_v_migration", "vms": "2 x 2/8/80"})
     steps += [step for stage in work_stages(migration) for step in stage.steps]
-    shutdowns = [step for step in steps if "Stop-VM" in " ".join(step.commands)]
+    shutdowns = [step for step in steps if "Stop-VM" in " ".join(executed_lines(step.body))]
 
     assert set(actions(shutdowns)) == {"stop-vms", "shut-down-wave"}
     for step in shutdowns:
         assert "-Force" in step.how
-        assert "-Force" not in " ".join(step.commands)
+        assert "-Force" not in " ".join(executed_lines(step.body))
 
 
 @pytest.mark.parametrize(
     ("place", "is_provided"), [("inside", True), (None, True), ("outside", False)]
 )
 def test_full_validation_secures_a_domain_controller_before_it_stops_the_vms(place, is_provided):
-    order = actions(steps_of(add_node(sound(domain_controllers=place)), "full_validation"))
+    plan = fully_validated(add_node(sound(domain_controllers=place)))
+
+    order = actions(steps_of(plan, "full_validation"))
 
     assert ("keep-domain-controller" in order[: order.index("stop-vms")]) is is_provided
 

@@ -62,14 +62,15 @@ def test_only_work_that_stops_vms_is_billed_at_the_second_rate(site):
 
 
 def test_days_of_a_build_with_all_nodes_are_pointed_out():
-    at_once = replace(standalone(), migration=None)
+    stored = with_value(standalone(), "migration/setup_hours", None)  # as old as those days
+    at_once = replace(stored, migration=None)
 
     def notes(plan):
         phases = (replace(BUILD, days={"A": build_days(BUILD, plan)}), MIGRATION)
-        return " ".join(remarks(Offer(), prepared(standalone(), phases=phases)))
+        return " ".join(remarks(Offer(), prepared(stored, phases=phases)))
 
     assert "billed twice" in notes(at_once)
-    assert "billed twice" not in notes(standalone())
+    assert "billed twice" not in notes(stored)
     assert build_days(DESIGN, standalone()) == build_days(DESIGN, at_once)
 
 

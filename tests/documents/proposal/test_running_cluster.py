@@ -33,6 +33,7 @@ from tests.documents.change_steps.test_safeguards import first_page, printed
 from tests.documents.proposal.reading import plain
 from tests.documents.proposal.test_buyer_figures import whole
 from tests.documents.proposal.test_promises import INFO, sections, text_of
+from tests.support.kept_hosts import fully_validated
 from tests.support.offers import offer_for
 from tests.support.projects import with_node
 from tests.support.running import running_cluster
@@ -241,7 +242,8 @@ def test_command_leaves_today_out_of_the_options(tmp_path, capsys, monkeypatch):
 
 def test_returning_client_is_told_about_new_downtime_and_another_job():
     assessment, repair, expansion = (
-        prepared(plan).proposal for plan in (today(), improved(), add_node(today()))
+        prepared(plan).proposal
+        for plan in (today(), improved(), fully_validated(add_node(today())))
     )
 
     assert "proposes changes" in proposal_news(assessment, repair)[0]

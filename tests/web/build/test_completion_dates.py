@@ -19,7 +19,7 @@ from tests.change_plan.test_dates import MARCH, SATURDAYS, memory_upgrade, migra
 from tests.second_week.person import Person
 from tests.second_week.projects import memory_upgrade as three_node_upgrade
 from tests.services.test_dates_with_progress import on, tasks_of, wave_days
-from tests.support.kept_hosts import one_kept_host
+from tests.support.kept_hosts import one_kept_host, with_whole_rollback_period
 from tests.support.projects import reloaded, save
 from tests.support.stored import now
 
@@ -58,7 +58,8 @@ def correct(row, task, day):
 
 
 def test_late_waves_keep_their_whole_rollback_period(team, alice):
-    plan = with_work(one_kept_host(), window=replace(SATURDAYS, first_day="2027-02-06"))
+    plan = with_whole_rollback_period(one_kept_host())
+    plan = with_work(plan, window=replace(SATURDAYS, first_day="2027-02-06"))
     with on("2027-01-01"):
         row = create_plan(team=team, plan=plan, by=alice)
 

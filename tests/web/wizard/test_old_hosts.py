@@ -42,7 +42,7 @@ def test_answer_file_describes_hosts():
     assert first == OAK
     assert [host.name for host in others] == ["HV8", "HV9", "HV10", "Host 1"]
     assert others[-1].processor == Processor(vendor="amd")
-    assert quick_start(MIGRATION).migration is None
+    assert quick_start(MIGRATION).migration.hosts == ()
 
 
 def test_export_gives_the_hosts_unless_the_answer_file_does(tmp_path):

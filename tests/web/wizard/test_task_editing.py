@@ -17,6 +17,7 @@ from planner.web.wizard.steps import tasks_step
 from tests.change_plan.own_work import LARGE_NODE, SMALL_NODE, improved, with_work
 from tests.change_plan.test_tasks import more_memory, sound
 from tests.support.edits import edited
+from tests.support.kept_hosts import fully_validated
 from tests.web.wizard.pages import Page, browser_of, open_step, text_of, visit
 
 TASK_CONTROLS = "//*[@*[contains(., '/tasks/')]]"
@@ -169,8 +170,10 @@ def test_window_groups_and_dates_the_tasks(web, row):
 
 
 def test_full_validation_is_left_out_only_with_a_reason(web, store):
-    row = store(add_node(sound()))
-    form = select(web, row, "full_validation").follow("Leave out the full validation")
+    """The tasks have a checkbox with the usual reason, and this form takes any other."""
+    row = store(fully_validated(add_node(sound())))
+    assert select(web, row, "full_validation").tree.xpath("//input[@name='validates'][@checked]")
+    form = open_form(web, row, "omit", key="full_validation")
 
     assert "reason" in press(form, "Leave out").errors
     page = press(form, "Leave out", reason="The plant never stops.")
