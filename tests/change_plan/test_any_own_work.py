@@ -4,6 +4,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from planner import plan_json
+from planner.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.change_plan import change_plan
 from planner.change_plan.editing import ForbiddenMoveError, move_task, with_edit, with_own_task
 from planner.change_plan.unused_edits import stray_edits, stray_tasks
@@ -61,6 +62,7 @@ def with_other_design(plan, random):
 
 
 def written_texts(edits, additions):
+    edits = [edit for edit in edits if edit != ONLY_SPARE_LUN]  # a default, which nobody wrote
     return {edit.note or edit.omitted_because for edit in edits} | {own.name for own in additions}
 
 

@@ -160,7 +160,7 @@ def test_application_with_unknown_vm_keeps_its_text_until_it_is_corrected(open_p
     assert len({row["Wave"] for row in rows}) == 1
 
     page.client.post(page.path, {"remove": "erp / finance"})
-    assert now(page.row).migration is None
+    assert now(page.row).migration.applications == ()
 
 
 def test_former_settings_form_says_that_nothing_was_saved(open_page):
