@@ -54,6 +54,11 @@ def with_own_edits(change: ChangePlan, work: OwnWork) -> ChangePlan:
             kept = replace(kept, stopped_vms=tuple(vm_instances(with_all_vms)))
         tasks.append(kept)
 
+    if any(test.key == STORAGE_TEST for test in omissions):  # The usual reason is no longer true.
+        omissions = [
+            replace(test, reason=reasons[STORAGE_TEST]) if test.is_usual else test
+            for test in omissions
+        ]
     numbers = {task.key: task.number for task in tasks}
     vlans = tuple(
         replace(vlan, first_task=numbers[change.tasks[vlan.first_task - 1].key])

@@ -15,7 +15,7 @@ from planner.documents.build_steps import steps
 from planner.documents.proposal.build_days import build_days
 from planner.offers.clauses import Clause
 from planner.offers.schema import Phase
-from planner.schema import MaintenanceWindow
+from planner.schema import MaintenanceWindow, TaskEdit
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts
 from tests.support.running import running_cluster
 
@@ -139,3 +139,11 @@ def test_servers_that_join_as_replacements_validate_on_a_spare_lun_too():
 
     assert change_plan(plan).omitted_validation
     assert not change_plan(plan).full_validation
+
+
+def test_spare_lun_is_no_reason_to_skip_the_validation_once_its_test_is_left_out_too():
+    plan = clusterwright.changes(running_cluster(), add_nodes=1).plan
+    edit = TaskEdit(name="validate.storage", omitted_because="No LUN is free.")
+    plan = with_value(plan, "work/edits", (*plan.work.edits, edit))
+
+    assert [test.reason for test in change_plan(plan).omissions] == ["No LUN is free."] * 2
