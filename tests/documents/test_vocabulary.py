@@ -62,8 +62,12 @@ TERMS = {
     r"Fibre Channel|WWPN": storage("fibre_channel"),
     # The plan does not say to which storage a kept host is connected today.
     r"\bzon(?:es|ing)\b": lambda plan: storage("fibre_channel")(plan) or kept_hosts(plan),
-    r"\bLUNs?\b|MPIO|Multipath|mpclaim": storage("iscsi", "fibre_channel", "sas"),
-    r"storage array|the array": lambda plan: plan.storage_types != ("storage_spaces_direct",),
+    r"MPIO|Multipath|mpclaim": storage("iscsi", "fibre_channel", "sas"),
+    # A migration also releases the LUNs of VMware's datastores.
+    r"\bLUNs?\b": lambda plan: is_migration(plan) or storage("iscsi", "fibre_channel", "sas")(plan),
+    r"storage array|the array": lambda plan: (
+        is_migration(plan) or plan.storage_types != ("storage_spaces_direct",)
+    ),
     r"[Ww]itness disk|[Dd]isk witness": lambda plan: (
         witness("disk")(plan) or any(each.purpose == "witness" for each in plan.storage.volumes)
     ),

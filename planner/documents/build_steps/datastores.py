@@ -1,6 +1,7 @@
 """The steps that retire vCenter and release VMware's datastores after the last wave."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from planner.change_plan.work import RetireHosts
 from planner.core.formatting import and_list, pluralize
@@ -18,8 +19,14 @@ def release_datastores(plan: Plan, work: RetireHosts, *, has_hosts: bool) -> Ite
     """Yield the steps. Without ``has_hosts``, every ESXi host has already become a node."""
     if has_hosts:
         yield retire_vcenter(work.vms, work.rollback_days)
-        yield detach_datastores()
-    yield _unmap_datastores(plan)
+    steps = [detach_datastores()] if has_hosts else []
+    is_on_vsan = all(vm.source and "vsan" in vm.source.traits for vm in plan.vms)
+    for step in (*steps, _unmap_datastores(plan)):
+        if is_on_vsan:
+            body = ("Do this only if the hosts have datastores besides vSAN.", *step.body)
+            yield replace(step, optional=True, body=body)
+        else:
+            yield step
 
 
 def retire_vcenter(appliances: Sequence[str] = (), rollback_days: int = 0) -> Step:

@@ -3,6 +3,7 @@
 import io
 import re
 import zipfile
+from dataclasses import replace
 
 import pytest
 
@@ -12,6 +13,7 @@ from planner.documents.build_zip import pack
 from planner.documents.change_steps import way_back_steps
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.work import work_stages
+from planner.schema.migration import VmSource
 from tests.change_plan.test_move_defaults import new_servers
 from tests.documents.replacements import REPLACEMENTS, replacement
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
@@ -88,3 +90,13 @@ def test_kit_has_every_script_that_a_step_names(name):
 
     for script in ("Detach-shared-disks", "Attach-shared-disks"):
         assert script not in text or f"{script}.ps1" in wave_files(plan)
+
+
+@pytest.mark.parametrize(("traits", "is_optional"), [((), False), (("vsan",), True)])
+def test_releasing_luns_is_optional_if_every_vm_is_on_vsan(traits, is_optional):
+    plan = new_servers("vmware_migration")
+    vms = tuple(replace(vm, source=VmSource(traits=traits)) for vm in plan.vms)
+    steps = {step.action: step for step in all_steps(replace(plan, vms=vms))}
+
+    assert steps["detach-datastores"].optional is is_optional
+    assert steps["unmap-datastores"].optional is is_optional
