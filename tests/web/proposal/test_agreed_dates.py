@@ -147,3 +147,12 @@ def test_proposal_that_was_accepted_on_paper_does_not_expire_for_the_client(proj
         assert "This proposal expired" in client.get(f"/s/{token}/").text
         enter_stage(row=project.row, stage="accepted", by=alice)
         assert "This proposal expired" not in client.get(f"/s/{token}/").text
+
+
+def test_program_is_told_how_to_keep_an_outdated_opening(project, alice):
+    project.revise(opening="We offer two servers.", replaced_opening="An earlier suggestion.")
+
+    reply = Person(alice).call("POST", f"plans/{project.row.code}/offer/release/", "{}", '"2"')
+
+    assert reply.status_code == 409
+    assert "replaced_opening" in reply.text
