@@ -9,6 +9,7 @@ from lxml import html
 from clusterwright import quick_start
 from planner.models import Plan as PlanRow
 from planner.services.moves import store_vm_export
+from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan
 from tests.support.kept_hosts import one_kept_host
 from tests.support.released_proposals import release_offer
@@ -62,6 +63,8 @@ def test_colleague_does_not_see_a_skipped_step_as_done(web, bob):
     done = page_of(browser_of(bob), row, "wizard/build-plan/").xpath("//a[@class='done']/@id")
 
     assert done == ["stop-project", "stop-workload", "stop-storage"]
+    row.refresh_from_db()
+    assert duplicate_plan(row=row, by=bob).unvisited_steps == row.unvisited_steps
 
 
 def test_overview_links_to_findings_that_it_does_not_list(web, store):
