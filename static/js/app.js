@@ -232,8 +232,10 @@
         sending = false;
       }
     };
-    document.querySelector("[data-discard]")?.addEventListener("click", (event) => {
-      sending = !(event.ctrlKey || event.metaKey || event.shiftKey);
+    document.addEventListener("click", (event) => {
+      if (event.target.closest("[data-discard]")) {
+        sending = !(event.ctrlKey || event.metaKey || event.shiftKey);
+      }
     });
     answers.addEventListener("input", change);
     answers.addEventListener("change", change);

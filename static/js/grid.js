@@ -51,6 +51,7 @@
   };
 
   const write = (field, value) => {
+    entry(field).toggleAttribute("data-edited", true);
     if (field.matches("details")) {
       const boxes = [...field.querySelectorAll("input")];
       boxes.forEach((box, at) => { box.checked = value[at]; });

@@ -7,7 +7,9 @@
   if (!form) {
     return;
   }
-  const isChanged = () => form.hasAttribute("data-unsaved");
+  // A save would ignore rows that have not been pasted yet, so the browser warns about those instead.
+  const awaitsPaste = () => [...form.querySelectorAll(".tool textarea")].some((box) => box.value.trim());
+  const isChanged = () => form.hasAttribute("data-unsaved") && !awaitsPaste();
 
   // Within the plan, the path is relative, because a step may be saved as another option.
   const pathOf = ({ pathname, search, hash }) => pathname.replace(planPath, "") + search + hash;

@@ -10,6 +10,7 @@ from planner.models import Plan as PlanRow
 from planner.schema import MaintenanceWindow
 from planner.services.plans.saving import create_plan, save_plan
 from tests.browser.conftest import sign_in
+from tests.browser.test_client_change import ask
 from tests.browser.walk import press
 from tests.support.kept_hosts import one_kept_host
 from tests.support.released_proposals import release_offer
@@ -129,3 +130,26 @@ def test_search_saves_the_table_and_a_published_plan_is_not_resized(page, row, a
     expect(page.locator("[name='vms-0-name']")).to_have_value("VM59")
     assert now(row).vms[0].memory_gib == 900
     assert now(row).nodes == row.document.nodes
+
+
+@pytest.mark.very_slow
+def test_answers_are_discarded_at_the_question_about_the_client(scripted, team, alice):
+    row = ask(scripted, team, alice)
+    scripted.get_by_role("radio", name="A different client").check()
+    leave(scripted, "Discard changes")
+
+    assert now(row).client.name == "Nordsee Logistics"
+
+
+@pytest.mark.very_slow
+def test_browser_warns_about_rows_that_have_not_been_pasted(scripted, row):
+    sign_in(scripted, "alice@example.org")
+    visit(scripted, row, "requirements/")
+    scripted.get_by_text("Paste from Excel").click()
+    scripted.get_by_label("Rows to paste").fill("WEB\t1\t2\t8")
+    scripted.once("dialog", lambda dialog: dialog.dismiss())
+
+    with scripted.expect_event("dialog"):
+        scripted.get_by_role("link", name="Overview").click(no_wait_after=True)
+
+    assert version(row) == row.version

@@ -152,6 +152,7 @@ def redirect_after_tab_save(request: PageRequest, code: UUID, form: PageForm) ->
     if "mend" in request.POST:
         return redirect_to_fix_preview(request, code)
     query = request.GET.copy()
+    query.pop("restore", None)
     for table in form.grids:
         spec = table.spec
         is_copied = request.POST.get(ADD_COPIES) == spec.name
