@@ -1,4 +1,4 @@
-// Leaving a page under Design saves its changes on the way. app.js tracks whether it has any.
+// Leaving a page under Design, or Progress, saves its changes on the way. app.js tracks whether it has any.
 "use strict";
 
 (() => {

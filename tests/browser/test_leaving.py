@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from planner.core.paths import with_value
-from planner.models import Plan as PlanRow
+from planner.models import Plan as PlanRow, StepRecord
 from planner.schema import MaintenanceWindow
 from planner.services.plans.saving import create_plan, save_plan
 from tests.browser.conftest import sign_in
@@ -153,3 +153,13 @@ def test_browser_warns_about_rows_that_have_not_been_pasted(scripted, row):
         scripted.get_by_role("link", name="Overview").click(no_wait_after=True)
 
     assert version(row) == row.version
+
+
+@pytest.mark.very_slow
+def test_ticked_step_is_saved_when_progress_is_left(page, row):
+    visit(page, row, "documents/progress/")
+    page.locator("[name=done]").first.check()
+    leave(page, "Dates")
+
+    assert page.url.endswith("tasks/window/")
+    assert StepRecord.objects.filter(plan=row).count() == 1
