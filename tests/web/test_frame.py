@@ -133,6 +133,36 @@ def test_leaving_a_step_saves_it_and_stays_on_this_site(web, row, goto, expected
     assert now(row).title == "Depot"
 
 
+@pytest.mark.parametrize(
+    ("path", "field"),
+    [("networks/networks/", "networks-0-vlan"), ("networks/networks/1/", "item-vlan")],
+)
+@pytest.mark.parametrize(
+    ("goto", "expected"),
+    [
+        ("/plans/", "/plans/"),
+        ("questions/#assumptions", "{plan}questions/#assumptions"),
+        ("//example.org/", None),
+        ("/\\example.org/", None),
+        ("https://example.org/", None),
+    ],
+)
+def test_leaving_a_table_or_an_item_saves_it_and_stays_on_this_site(
+    web, row, path, field, goto, expected
+):
+    plan_url = row.get_absolute_url()
+
+    def save(values):
+        return web.post(plan_url + path, form_data(web.get(plan_url + path)) | values)
+
+    usual_url = save({field: "76"}).url
+
+    response = save({field: "77", "goto": goto})
+
+    assert response.url == (expected.format(plan=plan_url) if expected else usual_url)
+    assert now(row).networks[0].vlan == 77
+
+
 def test_former_form_still_saves_the_blocks_that_have_their_own_tab(web, row):
     url = reverse("plan-cluster", args=[row.code])
     data = form_data(web.get(url)) | form_data(web.get(f"{url}windows/"))

@@ -45,7 +45,7 @@ SMALL = {"vms": "4 x 2/8/100", "nodes": 2}
 INTEL_SERVER = "Intel, 2 x 16 cores, 256 GB"
 COMMON_PATHS = {
     *("", "history/", "comments/", "access/", "wizard/build-plan/"),
-    *("requirements/", "requirements/engagement/", "requirements/existing/"),
+    *("requirements/", "requirements/engagement/"),
     *("requirements/recovery/", "servers/", "servers/choice/"),
     *("storage/", "storage/ports/", "storage/volumes/"),
     *("networks/", "networks/switches/", "networks/nics/", "networks/interfaces/"),
@@ -58,7 +58,11 @@ EDITOR_PATHS = {
     *("wizard/networking/", "wizard/addresses/", "wizard/certification/", "servers/library/"),
 }
 WORK_PATHS = {"tasks/window/", "documents/order/", "documents/progress/"}
-MIGRATION_PATHS = WORK_PATHS | {"wizard/migration/", "tasks/migration/", "move/"}
+MIGRATION_PATHS = {
+    *WORK_PATHS,
+    *("requirements/existing/", "wizard/migration/", "tasks/migration/", "move/"),
+}
+NEW_CLUSTER_SUBPAGES = {"plan-item", "plan-requirements-import", "plan-requirements-existing"}
 JOB_PATHS = {
     "new cluster": WORK_PATHS,
     "running cluster": set(),
@@ -210,7 +214,7 @@ def test_every_page_is_in_the_frame_and_its_links_open(sign_in, team, bob, mallo
     assert {path for path in paths if not path.startswith("proposal/")} == expected
     if role == "editor":
         found = subpages(crawler, root, pages, SUBPAGES.get(job))
-        assert found.keys() >= SUBPAGES.get(job, {"plan-item", "plan-requirements-import"})
+        assert found.keys() >= SUBPAGES.get(job, NEW_CLUSTER_SUBPAGES)
         for page in found.values():
             assert_is_in_frame(page)
             for url in links(page, FRAME_LINKS):

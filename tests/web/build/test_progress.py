@@ -74,9 +74,7 @@ def test_per_node_step_is_done_once_logs_cover_all_nodes(sign_in, alice, row):
     page = upload(web, row, a_record(a_line(row, step, OTHER), name=f"record-{OTHER}.csv"))
 
     assert f"1 of {len(STEPS)} build steps completed" in page.text
-    assert f"1 of {len(STEPS)} build steps completed. Next step: {STEPS[0].number}" in (
-        web.get(reverse("plan-documents", args=[row.code])).text
-    )
+    assert f">{STEPS[0].number} " in page.text.partition("Next: ")[2].partition("</a>")[0]
 
 
 def test_reuploaded_build_log_adds_only_new_lines(sign_in, alice, row):

@@ -31,7 +31,8 @@ def test_running_cluster_has_no_build_progress_or_waves(web, team, alice, scenar
 
     page = web.get(reverse("plan-documents", args=[row.code])).text
 
-    assert ("Build progress" in page) == (scenario == "new_cluster")
+    progress = reverse("plan-documents-progress", args=[row.code])
+    assert (progress in page) == (scenario == "new_cluster")
     assert reverse("plan-move", args=[row.code]) not in page
 
 

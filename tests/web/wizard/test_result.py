@@ -37,7 +37,8 @@ def test_applied_changes_leave_a_sound_plan_with_nothing_more_to_recommend(web, 
 def test_last_step_with_advice_opens_on_the_entered_design_and_its_download(web, row):
     page = open_step(web, row, "build-plan")
 
-    buttons = page.texts("//*[@class='lede']/following-sibling::*[1]//*[contains(@class, 'btn')]")
+    download = "//h2[.='Design summary']/preceding-sibling::*[1][preceding::input[@name='change']]"
+    buttons = page.texts(f"{download}//*[contains(@class, 'btn')]")
     assert buttons == ["Download build plan", "View and print"]
     assert page.tree.xpath("//input[@name='shown'][@checked]/@value") == ["before"]
 
