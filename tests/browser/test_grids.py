@@ -334,10 +334,10 @@ def test_leaving_page_with_unsaved_changes_asks_for_confirmation(scripted, store
     page.fill("[name='nodes-0-model']", "R660")
     page.locator("[name='nodes-0-model']").press("Tab")
 
-    page.get_by_role("link", name="Back to Nodes").click()
-    page.wait_for_url("**/wizard/nodes/")
+    page.goto("/plans/")  # Unlike a link, the address bar cannot save the table.
 
     assert asked == ["beforeunload"]
+    assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
 @pytest.mark.very_slow
@@ -545,5 +545,5 @@ def test_assumed_values_are_marked_on_a_phone(page, team, alice):
 
     assumed = page.locator(".grid td.assumed .cell").first
     entered = page.locator(".grid .cell[name$=memory_gib]").first
-    expect(assumed).to_have_css("border-bottom-style", "dashed")
-    expect(entered).not_to_have_css("border-bottom-style", "dashed")
+    expect(assumed).to_have_css("font-style", "italic")
+    expect(entered).to_have_css("font-style", "normal")

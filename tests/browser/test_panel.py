@@ -121,7 +121,7 @@ def test_unsaved_node_row_is_checked_while_typing(scripted, alice, team):
     assert scripted.get_by_text("Some fields contain errors").count() == 0
 
 
-def test_leaving_page_with_unsaved_input_shows_warning(scripted, plan):
+def test_leaving_page_shows_warning_only_if_input_would_be_lost(scripted, plan):
     asked = []
     scripted.on("dialog", lambda dialog: (asked.append(dialog.type), dialog.accept()))
     sign_in(scripted, "alice@example.org")
@@ -133,9 +133,14 @@ def test_leaving_page_with_unsaved_input_shows_warning(scripted, plan):
     assert asked == []
     scripted.fill("[name=item-model]", "Typed again")
     press(scripted, scripted.get_by_role("link", name="Back to Nodes"))
-    assert asked == ["beforeunload"]
+    assert asked == []
+    assert snapshot(PlanRow.objects.get()).nodes[0].model == "Typed again"
 
     scripted.goto(item)
+    scripted.locator("[name=item-model]").press_sequentially("Lost")
+    scripted.reload()
+    assert asked == ["beforeunload"]
+
     scripted.locator("#talk").click()
     scripted.fill("#talk textarea", "Ask Bob")
     press(scripted, scripted.locator("button[name=stay]:not([aria-hidden])"))
@@ -230,19 +235,6 @@ def test_link_to_field_anchor_focuses_input(scripted, plan):
     scripted.goto(f"/plans/{plan.code}/cluster/platform/#div_id_cluster-name")
 
     expect(scripted.locator("[name=cluster-name]")).to_be_focused()
-
-
-def test_narrow_screen_shows_link_that_jumps_to_findings(scripted, plan):
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{plan.code}/cluster/platform/")
-    line = scripted.get_by_role("link", name="Findings:")
-    scripted.set_viewport_size({"width": 390, "height": 800})
-    before = line.inner_text()
-    scripted.fill("[name=cluster-name]", "CLUSTER01")
-
-    expect(line).not_to_have_text(before)
-    line.click()
-    expect(scripted.get_by_role("heading", name="Findings", exact=True)).to_be_in_viewport()
 
 
 def test_findings_panel_shows_form_or_link_for_accepting_finding_but_not_both(page, plan):

@@ -99,12 +99,13 @@ def test_each_mistake_is_corrected_on_its_own_step(page, alice, team, design, ve
 
 
 @pytest.mark.parametrize("page", ["script"], indirect=True)
-def test_fix_is_accessible_and_the_download_keeps_its_place(page, alice, team):
+def test_fix_is_accessible_and_the_download_follows_the_recommendations(page, alice, team):
     row = create_plan(team=team, plan=quick_start({"switches": 1}), by=alice)
     last_step = f"{row.get_absolute_url()}wizard/build-plan/"
     download = download_button(page)
     sign_in(page, alice.email, last_step)
-    place_with_advice = download.bounding_box()
+    advice = page.get_by_role("list", name="Recommended changes")
+    assert download.bounding_box()["y"] > advice.bounding_box()["y"]
 
     press(page, page.locator("#stop-networking"))
     page.get_by_role("button", name="Find a fix").first.press("Enter")
@@ -113,5 +114,5 @@ def test_fix_is_accessible_and_the_download_keeps_its_place(page, alice, team):
     press(page, page.get_by_role("button", name="Apply the fix"))
 
     page.goto(last_step)
-    expect(page.get_by_role("list", name="Recommended changes")).to_have_count(0)
-    assert download.bounding_box() == place_with_advice
+    expect(advice).to_have_count(0)
+    expect(download).to_be_in_viewport(ratio=1)
