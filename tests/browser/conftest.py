@@ -15,6 +15,7 @@ from pytest_django.live_server_helper import LiveServer
 
 from bench.browser import chromium
 from planner.models import User
+from tests.support.generated import select_cases
 
 os.environ.setdefault("DJANGO_ALLOW_ASYNC_UNSAFE", "true")
 
@@ -32,6 +33,10 @@ CACHE_SECONDS = 10**9  # The server's date can be years behind the browser's.
 
 # htmx logs these when a newer request replaces an older one. A real failure has more text.
 REPLACED = ("htmx:afterRequest,", "htmx:sendAbort,")
+
+NO_SCRIPT = pytest.param("no script", marks=pytest.mark.very_slow)
+SCRIPT_MODES = select_cases(["script", NO_SCRIPT], exhaustive_only=[NO_SCRIPT])
+in_both_modes = pytest.mark.parametrize("page", ["script", NO_SCRIPT], indirect=True)
 
 
 @pytest.fixture(scope="session")
@@ -66,12 +71,12 @@ def _import_views():
     reverse("account_login")
 
 
-@pytest.fixture(params=["script", pytest.param("no script", marks=pytest.mark.very_slow)])
+@pytest.fixture(params=SCRIPT_MODES)
 def page(request, browser, live_server):
     """Yield a browser page, once with JavaScript and once without.
 
-    Most runs without JavaScript are marked slow, because ``tests/web`` already posts every form
-    without it.
+    Only exhaustive runs try every test without JavaScript, because ``tests/web`` already posts
+    every form without it. Use ``in_both_modes`` for what only a browser can show.
     """
     context = browser.new_context(
         base_url=live_server.url,

@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
-from tests.browser.conftest import sign_in
+from tests.browser.conftest import in_both_modes, sign_in
 from tests.browser.walk import open_more
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
@@ -20,6 +20,7 @@ def plan_url(page, alice, team):
     return reverse("plan", args=[row.code])
 
 
+@in_both_modes
 def test_step_shows_the_witness_that_its_checks_describe(page, plan_url):
     page.goto(f"{plan_url}wizard/storage/")
     open_more(page)
@@ -33,6 +34,7 @@ def test_step_shows_the_witness_that_its_checks_describe(page, plan_url):
 
 
 @pytest.mark.parametrize("path", ["servers/nodes/", "servers/nodes/1/"])
+@in_both_modes
 def test_editor_shows_the_saved_values_that_its_findings_describe(page, plan_url, path):
     page.goto(plan_url + path)
     status = page.locator("select[name$=certification_status]").first

@@ -9,11 +9,10 @@ from playwright.sync_api import expect
 from planner.change_plan import change_plan
 from planner.models import Plan as PlanRow
 from planner.services.plans.today import create_project
-from tests.browser.conftest import barriers, sign_in
+from tests.browser.conftest import barriers, in_both_modes, sign_in
 from tests.browser.test_client_cluster import enter_addresses, enter_ports, enter_servers, fill
 from tests.browser.walk import choose, go_to_step, next_button, press
 from tests.support.cluster_reports import report_bytes
-from tests.support.generated import select_cases
 from tests.support.running import running_cluster
 from tests.support.stored import now
 from tests.web.wizard import test_running_cluster as changes
@@ -60,6 +59,7 @@ def enter_prices(page):
     return " ".join(page.locator(".prices tr:has(.unit-price input)").all_inner_texts()).lower()
 
 
+@in_both_modes
 def test_entered_cluster_gets_a_priced_proposal(page, alice, team):
     loads = start(page, alice)
     page.get_by_label("Windows Server version").select_option("2022")
@@ -91,11 +91,6 @@ def test_entered_cluster_gets_a_priced_proposal(page, alice, team):
     assert "northwind" not in prices
 
 
-# The journey above always runs without JavaScript as well.
-SCRIPT_MODES = select_cases(["script", "no script"], exhaustive_only={"no script"})
-
-
-@pytest.mark.parametrize("page", SCRIPT_MODES, indirect=True)
 def test_reported_cluster_gets_a_priced_proposal(page, alice, team, tmp_path):
     report = tmp_path / "report.json"
     report.write_bytes(report_bytes(running_cluster()))
@@ -109,7 +104,6 @@ def test_reported_cluster_gets_a_priced_proposal(page, alice, team, tmp_path):
     assert len(loads) <= MAX_PAGES, loads
 
 
-@pytest.mark.parametrize("page", SCRIPT_MODES, indirect=True)
 def test_2016_cluster_gets_a_priced_proposal_for_its_replacement(page, alice, team):
     loads = start(page, alice)
     page.get_by_label("Windows Server version").select_option("2016")

@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot
-from tests.browser.conftest import sign_in
+from tests.browser.conftest import in_both_modes, sign_in
 from tests.browser.walk import change_rows, choose, go_to_step, press
 from tests.web.wizard.designs import differences, vm_cells
 
@@ -68,6 +68,7 @@ def enter_addresses(page):
     )
 
 
+@in_both_modes
 def test_client_cluster_is_entered_without_leaving_the_wizard(page, alice, team):
     sign_in(page, alice.email)
     fill(page, {"Client": "Harbor Dental"})

@@ -11,7 +11,7 @@ from planner.models import Export
 from planner.services import jobs
 from planner.services.documents import exports
 from planner.services.plans.saving import create_plan
-from tests.browser.conftest import barriers, sign_in, violations
+from tests.browser.conftest import barriers, in_both_modes, sign_in, violations
 from tests.support.builders import a_plan, example
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
@@ -19,6 +19,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(
 WAIT_MS = 15_000
 
 
+@in_both_modes
 def test_download_button_shows_progress_and_saves_pdf(page, request, team, alice):
     is_scripted = request.node.callspec.params["page"] == "script"
     row = create_plan(team=team, plan=a_plan(), by=alice)

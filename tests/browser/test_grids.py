@@ -11,7 +11,7 @@ from planner.schema import Vm
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
 from planner.web.grid.sections import BY_SLUG
-from tests.browser.conftest import sign_in
+from tests.browser.conftest import in_both_modes, sign_in
 from tests.browser.walk import press, save
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface, example
@@ -249,6 +249,7 @@ def test_fill_down_offers_to_fill_rows_on_later_pages(scripted, stored, open_pag
     assert [vm.vcpus for vm in now(row).vms] == [2] * 2 + [4] * 38
 
 
+@in_both_modes
 def test_rows_are_added_pasted_and_saved_with_and_without_javascript(page, stored, open_page):
     row = stored(a_plan(a_node("HV01")))
     open_page(page, row, "adapters")
@@ -400,6 +401,7 @@ def test_more_columns_button_keeps_typed_input_and_columns_stay_visible_after_sa
 
 
 @pytest.mark.very_slow
+@in_both_modes
 def test_link_to_hidden_column_reveals_and_focuses_cell(page, stored, open_page):
     row = stored(example("iscsi-6node-2022"))
     open_page(page, row, "nodes")

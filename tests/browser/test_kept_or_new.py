@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from planner.core.baseline import retired_devices, start_change
 from planner.services.plans.today import create_project
-from tests.browser.conftest import barriers, sign_in
+from tests.browser.conftest import barriers, in_both_modes, sign_in
 from tests.browser.walk import choose, next_button, press
 from tests.support.running import running_cluster
 from tests.support.stored import now
@@ -35,6 +35,7 @@ def test_new_server_drops_the_old_model_but_not_what_was_typed(scripted, alice, 
     assert (model.input_value(), memory.input_value()) == ("Fabrikam R2", "512")
 
 
+@in_both_modes
 def test_new_array_is_not_asked_for_its_free_space(page, alice, row):
     sign_in(page, alice.email, f"/plans/{row.code}/wizard/storage/")
     free_space = page.get_by_label("Free on the array")

@@ -12,7 +12,7 @@ from bench.entry import FIRST, Hand, create_plan, two_options
 from planner import plan_json
 from planner.models import Plan as PlanRow
 from planner.services import jobs, worker
-from tests.browser.conftest import barriers, sign_in, violations
+from tests.browser.conftest import barriers, in_both_modes, sign_in, violations
 from tests.browser.walk import press
 from tests.support.projects import a_bare_project
 
@@ -82,6 +82,7 @@ def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, bro
     assert "Storage Spaces Direct" in " ".join(cover.split())
 
 
+@in_both_modes
 def test_header_fits_a_phone_and_works_by_keyboard(page, request, team, alice):
     options = a_bare_project(
         team, alice, title="Hyper-V cluster for the harbor's container terminal"

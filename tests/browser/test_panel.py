@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from tests.browser.conftest import sign_in
+from tests.browser.conftest import in_both_modes, sign_in
 from tests.browser.walk import press
 from tests.conftest import PASSWORD
 from tests.support.builders import a_plan, example
@@ -87,6 +87,7 @@ def test_findings_panel_update_does_not_shift_form(scripted, plan):
     assert scripted.evaluate("document.documentElement.scrollHeight") == height_px
 
 
+@in_both_modes
 def test_quorum_form_shows_fields_for_selected_witness_type(page, alice, team):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
@@ -237,6 +238,7 @@ def test_link_to_field_anchor_focuses_input(scripted, plan):
     expect(scripted.locator("[name=cluster-name]")).to_be_focused()
 
 
+@in_both_modes
 def test_findings_panel_shows_form_or_link_for_accepting_finding_but_not_both(page, plan):
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{plan.code}/cluster/platform/")
@@ -252,6 +254,7 @@ def test_findings_panel_shows_form_or_link_for_accepting_finding_but_not_both(pa
         assert page.locator(f"#{page.url.partition('#')[2]}").is_visible()
 
 
+@in_both_modes
 def test_link_to_folded_field_opens_its_group(page, plan):
     sign_in(page, "alice@example.org")
 

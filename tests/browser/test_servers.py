@@ -32,9 +32,6 @@ def upload(page, rows, hosts=2):
     page.wait_for_load_state()
 
 
-@pytest.mark.parametrize(
-    "page", ["script", pytest.param("no script", marks=pytest.mark.very_slow)], indirect=True
-)
 def test_vm_export_yields_server_sizing_costs_and_migration_waves(page, alice, team):
     """The flow works with and without JavaScript, and each page fits a phone screen."""
     sign_in(page, "alice@example.org")

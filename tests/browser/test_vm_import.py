@@ -23,9 +23,6 @@ def read_export(page):
     page.get_by_role("heading", name="Preview").wait_for()
 
 
-@pytest.mark.parametrize(
-    "page", ["script", pytest.param("no script", marks=pytest.mark.very_slow)], indirect=True
-)
 def test_repeated_vm_import_keeps_manual_changes(page, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
