@@ -484,8 +484,9 @@ def test_screen_reader_is_told_once_about_fill_down_and_then_about_new_finding_c
     filled = "Filled 14 cells below. 45 more rows are on later pages."
     assert page.evaluate("window.spoken") == [filled]
 
+    count_before = page.text_content("#findings-said")
     page.fill("[name='vms-0-vcpus']", "9999")
-    expect(page.locator("#findings-said")).not_to_be_empty()
+    expect(page.locator("#findings-said")).not_to_have_text(count_before)
     assert page.evaluate("window.spoken[1]").startswith("Findings: ")
 
 
