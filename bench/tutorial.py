@@ -88,7 +88,7 @@ class Reader(Hand):
     def download(self, button: str) -> bytes:
         self.find_in_tutorial(f"**{button}**")
         with self.page.expect_download() as download:
-            self.page.get_by_role("main").get_by_role("button", name=button).click()
+            self.page.get_by_role("button", name=button).last.click()
         return download.value.path().read_bytes()
 
     def take_picture(self, name: str, down_to: str = ".step") -> None:
@@ -206,6 +206,7 @@ def send_proposal(reader: Reader) -> str:
     reader.take_picture("prices", down_to="#prices table")
     link = send(reader)
     reader.see("The client's link is ready")
+    reader.files["sample-proposal.pdf"] = reader.download("Download proposal")
     return link
 
 
