@@ -6,6 +6,7 @@ from planner.designer.planned_changes import add_node, replace_array, replace_se
 from tests.build.engineer_on_site import CommandError, EngineerOnSite
 from tests.build.kits import KITS, small
 from tests.documents.change_steps.changes import sound
+from tests.support.kept_hosts import fully_validated
 
 VMS = "2 x 2/8/120"
 OLD_FOLDER = r"C:\ClusterStorage\CSV01"
@@ -49,7 +50,7 @@ def test_node_with_vms_is_not_evicted(delivered):
 
 
 def test_storage_tests_take_no_disk_offline_that_is_in_use(delivered):
-    engineer = EngineerOnSite(delivered, add_node(sound(vms=VMS)))
+    engineer = EngineerOnSite(delivered, fully_validated(add_node(sound(vms=VMS))))
     engineer.carry_out(until=engineer.task("validate"))
     engineer.cluster.alter("Set-DiskGroup (Get-ClusterResource Validation) Cluster", "HD-HV1")
 
