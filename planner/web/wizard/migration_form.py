@@ -49,9 +49,9 @@ class MigrationForm(TaskForm):
     )
     kept_host_wait_days = ParsedField(
         read=read_count(replace(ROLLBACK_DAYS, example=1)),
-        label="Business days before a kept host is erased",
+        label="Business days before erasing",
         required=False,
-        help_text="It applies to a host that is emptied live, unless you enter a rollback period.",
+        help_text="A kept host waits this long after live waves, if you enter no rollback period.",
     )
     rollback_days = ParsedField(
         read=read_count(ROLLBACK_DAYS),
