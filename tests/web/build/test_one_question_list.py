@@ -167,7 +167,7 @@ def test_each_answer_lowers_the_count_until_zero(web, create, job):
         answer_first_question(web, page)
     assert "No open questions" in web.get(url).text, open_keys(row)
     if job == "change":
-        assert len(tasks) == 4
+        assert len(tasks) == 3
         assert task_titles(row) == tasks
 
 
