@@ -27,7 +27,7 @@ def test_shutdown_explains_a_locked_guest_without_forcing_it():
 
     assert set(actions(shutdowns)) == {"stop-vms", "shut-down-wave"}
     for step in shutdowns:
-        assert "-Force" in step.how
+        assert "shut it down from inside" in step.how
         assert "-Force" not in " ".join(executed_lines(step.body))
 
 

@@ -99,7 +99,9 @@ def test_title_schedule_and_downtime_follow_the_change(change, expected_title, h
     assert title(proposal) == expected_title
     assert bool(proposal.calendar.delivery) == has_delivery
     assert client_downtime(work) in text_of(*chapters["Proposed changes"])
-    assert ("no planned downtime" in text_of(*chapters[""])) == (work.downtime == "none")
+    may_need_restart = change is replace_servers  # on the new processors
+    is_promised = work.downtime == "none" and not may_need_restart
+    assert ("no planned downtime" in text_of(*chapters[""])) == is_promised
     assert ("Removal and disposal" in whole(chapters)) == expected_title.startswith("Replacing")
     assert not re.search(NEW_CLUSTER_PHRASES, whole(chapters))
     days = sum(phase.days.get("A", 0) for phase in proposal.offer.phases)
