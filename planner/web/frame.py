@@ -6,7 +6,6 @@ from typing import NamedTuple
 
 from django.urls import ResolverMatch
 
-from planner.designer.running_cluster import is_description
 from planner.models import Action, Plan as PlanRow
 from planner.services.moves import has_export
 from planner.services.offers.storing import current_offer
@@ -16,6 +15,7 @@ from planner.web.http import PageRequest
 from planner.web.navigation import (
     COMMENTS,
     ENVIRONMENT,
+    ORDER_LIST,
     PROPOSAL,
     SCHEDULE,
     SHARE,
@@ -125,7 +125,7 @@ class Frame:
 
     @property
     def has_order_list(self) -> bool:
-        return not is_description(self.plan)
+        return self._is_offered(ORDER_LIST)
 
     @property
     def folds_details(self) -> bool:

@@ -142,6 +142,9 @@ CHECKS = Page(
 )
 # Its second row depends on the state of the offer. See ``proposal/tabs.py``.
 PROPOSAL = Page("Proposal", "proposal/", "pricing-a-proposal", for_team=True)
+ORDER_LIST = Page(
+    "Order list", "documents/order/", "downloading-and-publishing-the-build-plan", when=_has_work
+)
 BUILD = Page(
     "Build",
     "documents/",
@@ -152,12 +155,7 @@ BUILD = Page(
             "downloading-and-publishing-the-build-plan",
             other_paths=("releases/",),
         ),
-        Page(
-            "Order list",
-            "documents/order/",
-            "downloading-and-publishing-the-build-plan",
-            when=_has_work,
-        ),
+        ORDER_LIST,
         Page("Progress", "documents/progress/", "recording-the-build", when=_has_work),
         Page("Validation", "validation/", "validating-the-cluster"),
     ),
