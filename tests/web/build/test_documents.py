@@ -214,8 +214,8 @@ def test_chapter_selection_is_saved_and_recorded_in_next_release_but_not_earlier
     exports.store_document(jobs.claim_job(Export.objects.get()), b"%PDF-")
     page = shown(web, row)
     assert 'chapters" open' in page
-    assert 'value="storage"> Storage' in page
-    assert 'value="vms" checked> Virtual machines' in page
+    assert 'value="storage"> Storage' in " ".join(page.split())
+    assert 'value="vms" checked> Virtual machines' in " ".join(page.split())
     assert (
         "<dt>Omitted chapters</dt><dd>Storage."
         in web.get(url("plan-documents-release", row, 1)).text
