@@ -1,13 +1,14 @@
 """Tests that each part of the build plan gives its reader what they need, and nothing twice."""
 
 import io
+from collections import Counter
 from dataclasses import replace
 
 import pypdf
+import pypdfium2
 import pytest
 
 import clusterwright
-from bench.build_plan import LAB, measure
 from planner import plan_json
 from planner.cli import main
 from planner.core.formatting import gib
@@ -28,6 +29,16 @@ from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
 from tests.recommendation.designs import drawn_design
 
+LAB = {
+    "environment": "lab",
+    "windows_server": "2025",
+    "nodes": 2,
+    "nics": "2 x 1",
+    "storage": "iSCSI",
+    "vms": "6 x 2/4/60",
+    "certification": "server not certified, NIC not certified, array not certified",
+}
+POINTS_PER_PIXEL = 0.75
 DEFAULT = quick_start({})
 RISKY = quick_start(
     {"nodes": 2, "storage": "iSCSI", "switches": 1, "owned": "servers, storage, switches"}
@@ -197,9 +208,21 @@ def test_bill_of_materials_states_what_the_build_relies_on(need):
     assert need in " ".join(texts_of(materials(DEFAULT)))
 
 
+def measure(pdf):
+    """Return a PDF's number of pages and its most common type size."""
+    with pypdfium2.PdfDocument(pdf) as document:
+        texts = [page.get_textpage() for page in document]
+        sizes = Counter(
+            pypdfium2.raw.FPDFText_GetFontSize(text, index)
+            for text in texts
+            for index in range(text.count_chars())
+        )
+    return len(texts), round(sizes.most_common(1)[0][0] * POINTS_PER_PIXEL, 1)
+
+
 @pytest.mark.very_slow
 def test_default_plan_is_legible_and_a_lab_is_shorter(setter):
-    (pages, _, points), (lab_pages, _, _) = (
+    (pages, points), (lab_pages, _) = (
         measure(setter.document(build_plan_document(each, replace(INFO, revision=None))))
         for each in (DEFAULT, quick_start(LAB))
     )

@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from bench.history import change_every_vm
 from bench.plans import plan_of
 from planner.comparison import lines_by_section
 from planner.models import Revision
@@ -44,7 +43,11 @@ def test_revision_comparison_query_count_is_independent_of_plan_size(
 ):
     plan = plan_of(*size)
     row = create_plan(team=team, plan=plan, by=alice)
-    row = save_plan(row=row, plan=change_every_vm(plan), version=1, by=alice)
+    vms = tuple(
+        replace(vm, memory_gib=1 + index / 8, name=f"{vm.name}-NEW" if index % 3 == 0 else vm.name)
+        for index, vm in enumerate(plan.vms)
+    )
+    row = save_plan(row=row, plan=replace(plan, vms=vms), version=1, by=alice)
     stored_plan.plan_of.cache_clear()
 
     with django_assert_num_queries(3):  # the revisions, then the sections of each
