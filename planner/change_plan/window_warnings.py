@@ -5,7 +5,6 @@ from itertools import pairwise
 from math import ceil
 
 from planner.change_plan.model import Task, task_numbers
-from planner.change_plan.timetable import USABLE_SHARE
 from planner.change_plan.window_groups import Group, are_kept_together
 from planner.change_plan.work_clock import Span
 from planner.core.formatting import hours
@@ -32,6 +31,8 @@ def _named(tasks: list[Task]) -> str:
 
 
 def _full_windows(groups: Sequence[Group], length: int) -> Iterator[str]:
+    if not groups:
+        return
     too_long: list[Task] = []
     tight: list[Task] = []
     unknown: list[Task] = []
@@ -39,17 +40,18 @@ def _full_windows(groups: Sequence[Group], length: int) -> Iterator[str]:
         if group.minutes > length:
             too_long += group.tasks
             continue
-        if group.minutes > USABLE_SHARE * length:
+        if group.minutes > group.usable_share * length:
             tight += group.tasks
         unknown += (task for task in group.tasks if not task.is_duration_known)
 
     window = f"the window of {hours(length / 60)}"
-    longest = max((group.minutes for group in groups), default=0)
-    needed = hours(ceil(longest / USABLE_SHARE / 60))
+    longest = max(groups, key=lambda group: group.minutes / group.usable_share)
+    needed = hours(ceil(longest.minutes / longest.usable_share / 60))
     if too_long:
+        subject = "With time for a rollback, it" if longest.usable_share < 1 else "It"
         yield (
-            f"{_named(too_long).capitalize()} will not fit in {window}. With time for a "
-            f"rollback, it would have to last {needed}."
+            f"{_named(too_long).capitalize()} will not fit in {window}. {subject} would have to "
+            f"last {needed}."
         )
     if tight:
         remedy = "" if too_long else f" A window of {needed} is needed."

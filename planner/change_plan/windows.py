@@ -136,6 +136,7 @@ def _periods(
                 day=max(filter(None, (task.window for task in dated_tasks)), default=None),
                 window_number=window_count,
                 window_minutes=window_minutes,
+                usable_share=group.usable_share,
             )
 
 

@@ -15,6 +15,7 @@ from planner.offers.schema import Offer
 from planner.schema import OwnTask, TaskEdit
 from planner.vmware.task_calendar import task_calendar
 from tests.change_plan.own_work import with_work
+from tests.change_plan.replacements import replacement
 from tests.change_plan.test_dates import MARCH, SATURDAYS, memory_upgrade, migration
 
 ONLY_SATURDAYS = replace(SATURDAYS, holds_all_work=True)
@@ -71,3 +72,15 @@ def test_waves_of_running_vms_are_sized_for_the_window():
 
     assert not change.stops_vms
     assert max(wave.minutes for wave in change.waves) <= 6 * 60
+
+
+@pytest.mark.parametrize(("minutes", "fits"), [(360, True), (361, False)])
+def test_task_that_cannot_be_rolled_back_may_fill_its_window(minutes, fits):
+    edits = (TaskEdit(name="retire_cluster", minutes=minutes),)
+    window = replace(ONLY_SATURDAYS, hours=6)
+
+    change = change_plan(with_work(replacement("array"), window=window, edits=edits))
+
+    assert change.timetable.period_of(change.tasks[-1].number).is_overfull is not fits
+    assert len(change.timetable.warnings) == (0 if fits else 1)
+    assert "rollback" not in " ".join(change.timetable.warnings)
