@@ -2,6 +2,7 @@ import pytest
 
 from planner.rules import RULES, Problem
 from planner.rules.checks.vms.owners import domain_controllers_together
+from planner.rules.fixes import fixes_for
 from planner.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm
 
@@ -62,3 +63,11 @@ TOGETHER = [
 )
 def test_domain_controllers_that_can_share_node_are_reported(plan, expected):
     assert list(domain_controllers_together(plan)) == expected
+
+
+def test_fix_separates_domain_controllers_that_are_known_only_by_name():
+    plan = a_plan(*NODES, vms=(a_vm("DC01"), a_vm("DC02"), a_vm("Files")))
+
+    (fix,) = fixes_for(plan, "owners.domain-controllers-together", "vms")
+
+    assert [bool(vm.anti_affinity) for vm in fix.apply(plan, "vms").vms] == [True, True, False]
