@@ -114,6 +114,9 @@ def causes(facts: Facts, change: FailureChange) -> tuple[Measure, ...]:
     is_rewired = Measure.CHANGE_NETWORK in measures(facts.plan)
     if change.subject == "connection" and is_worse and is_rewired:
         return (Measure.CHANGE_NETWORK,)
+    if change.subject == "switch" and measures(facts.plan).keys().isdisjoint(SWITCHES):
+        # The switches stay, so it is the new connections to them that count.
+        return (*CARDS, Measure.ENABLE_MPIO)
     return AFFECTED_BY[change.subject]
 
 

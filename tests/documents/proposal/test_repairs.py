@@ -17,6 +17,7 @@ from tests.change_plan.test_urgent_work import extension
 from tests.documents.change_steps.changes import change, sound
 from tests.documents.proposal.test_running_cluster import first_table, prepared
 from tests.support.faults import NODE_DOWN, WITNESS, fault
+from tests.support.running import running_cluster
 
 BY_VENDOR = OwnWork(edits=(TaskEdit(name="repair.node_down", done_by="Acme Support"),))
 SHARE = Witness(type="file_share", path=r"\\FS09\Witness")
@@ -92,3 +93,17 @@ def test_proposal_names_a_card_that_is_taken_out_of_use():
 
     assert summaries(plan).count("(Intel X520) stays installed, but is no longer used") == 2
     assert "no longer used" not in summaries(change("second_path"))
+
+
+def test_new_cards_are_credited_where_the_switches_stay():
+    today = running_cluster(
+        switches=2,
+        cards={"Onboard": "1 x 10", "Card 2": "1 x 10"},
+        ports={"NIC1": "management, VMs, live migration", "NIC2": "iSCSI"},
+        teaming=None,
+        networks=None,
+    )
+
+    rows = first_table([effects_table(prepared(recommend(today).plan).proposal)])
+
+    assert "network cards" in rows["A switch fails"][1]
