@@ -9,6 +9,7 @@ from planner.documents.proposal.plan_price import price_plan
 from planner.documents.proposal.preparation import prepare
 from planner.offers import offer_json
 from planner.offers.prices import lines_of, sums
+from planner.offers.schema import Price
 from planner.offers.sold_materials import Sale
 from tests.documents.proposal.test_promises import INFO, text_of
 from tests.support.licenses import ASSURED, changed, cluster, owning, running
@@ -91,6 +92,19 @@ def test_licenses_that_move_come_with_a_warning_about_the_overlap(kind, moves):
 
     assert "You have told us that you own" in assumptions(plan)
     assert ("one server at a time" in assumptions(plan)) is moves
+
+
+@pytest.mark.parametrize(
+    ("name", "is_stated"), [("Windows Server 2025 user CAL", False), ("RDS user CAL", True)]
+)
+def test_proposal_that_sells_cals_does_not_call_them_needless(name, is_stated):
+    plans = {"A": changed(running("2019 datacenter"), version="2025")}
+    offer = offer_for(plans)
+    line = Price(name=name, group="licences", quantity={"A": 60}, unit_price_cents=5_000)
+
+    offer = prepare(replace(offer, prices=(*offer.prices, line)), plans, INFO).proposal.offer
+
+    assert ("CALs" in " ".join(offer.assumptions)) is is_stated
 
 
 def test_upgrade_states_the_guess_and_when_the_old_cals_suffice():

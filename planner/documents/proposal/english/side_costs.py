@@ -67,6 +67,7 @@ REPLICATION = (
 )
 CALS = r"\bCALs?\b|client access"
 REMOTE_DESKTOP = r"\bRDS\b|remote desktop"
+WINDOWS_SERVER_CALS = rf"^(?!.*({REMOTE_DESKTOP}|SQL|exchange|sharepoint)).*({CALS})"
 BACKUP_SETUP = (
     r"set(s|ting)? up (the )?backup|managed backup|backup (as a )?service"
     r"|^services: (?!.*backup server).*(backup|veeam|commvault)"
@@ -316,8 +317,7 @@ SUPPORT_COST = SideCost(
     HARDWARE_SUPPORT, lambda plan: EXTENDED_SUPPORT if buys_hardware(plan) else ""
 )
 SIDE_COSTS = (
-    # Windows Server CALs, as opposed to those for another product
-    SideCost(rf"^(?!.*({REMOTE_DESKTOP}|SQL|exchange|sharepoint)).*({CALS})", _client_access),
+    SideCost(WINDOWS_SERVER_CALS, _client_access),
     SideCost(
         rf"{NO_SERVICE}({REMOTE_DESKTOP})",
         lambda plan: (
