@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from planner.core.formatting import number
+from planner.documents.proposal.english.words import quantity
 from planner.offers.schema import DESIGN, Offer, Piece, SidePurchase
 
 
@@ -27,14 +28,17 @@ def corrected_quantities(earlier: Offer, current: Offer) -> Iterator[str]:
         for kind, name in purchases.items():
             if old_count := _supplied(earlier, key, kind):
                 amounts.append((name, old_count, _supplied(current, key, kind)))
-        for phase in current.phases or ():
-            if phase.follows_plan and key in earlier_days.get(phase.name, ()):
-                old_days = earlier_days[phase.name][key]
-                amounts.append((f"Days for {phase.name}", old_days, phase.days.get(key, 0)))
         option = f" (option {key})" if len(current.keys) > 1 else ""
         for name, old, new in amounts:
             if old != new:
                 yield f"{name}{option}: {number(new)} instead of {number(old)}"
+        for phase in current.phases or ():
+            if phase.follows_plan and key in earlier_days.get(phase.name, ()):
+                old = earlier_days[phase.name][key] * current.units_per_day
+                new = phase.days.get(key, 0) * current.units_per_day
+                if old != new:
+                    work = quantity(new, current.work_unit)
+                    yield f"{phase.name}{option}: {work} instead of {number(old)}"
 
 
 def _supplied(offer: Offer, key: str, kind: SidePurchase) -> float:

@@ -8,10 +8,11 @@ from django.urls import reverse
 
 from planner.documents.proposal.build_days import build_days, missing_days, with_estimates
 from planner.documents.proposal.change_days import with_edited_days_kept
+from planner.documents.proposal.corrected_quantities import corrected_quantities
 from planner.documents.proposal.preparation import missing_days_remarks, unpriced_purchase_remarks
 from planner.documents.proposal.proposal import with_schedule
 from planner.offers.phases import DEPLOYMENT, MIGRATION
-from planner.offers.schema import Offer
+from planner.offers.schema import ESTIMATE, Offer
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import add_option, options_of
 from planner.services.offers.schedule import calendar_of_draft
@@ -145,7 +146,7 @@ def test_accepted_estimates_follow_the_design_until_they_are_edited(web, team, a
     row = save(row, alice, with_vm_count(70))
 
     page = web.get(reverse("plan-proposal", args=[row.code]))
-    assert "Days for Deployment: 6 instead of 3.5" in page.text
+    assert "Deployment: 6 days instead of 3.5" in page.text
     assert form_data(page)["days-3-A"] == ["6"]
     assert calendar_of_draft(row).end == draft_of(row, alice).prepared.proposal.calendar.end
 
@@ -182,3 +183,12 @@ def test_options_that_lack_the_same_days_or_prices_share_one_remark(web, team, a
 
     assert re.findall(r"of options? (.+?) include", days) == ["A and C", "B"]
     assert re.findall(r"of options? (.+?) exclude", purchases) == ["A, B and C"]
+
+
+def test_corrected_work_is_stated_in_the_billed_unit():
+    earlier, current = (
+        Offer(labor_unit="hour", phases=(replace(DEPLOYMENT, days={"A": days}, source=ESTIMATE),))
+        for days in (3.5, 4)
+    )
+
+    assert list(corrected_quantities(earlier, current)) == ["Deployment: 32 hours instead of 28"]
