@@ -1,5 +1,6 @@
 """Refers to existing VMs without passing off the plan's own names for them as the client's."""
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from statistics import mean
@@ -12,6 +13,8 @@ from planner.core.name_ranges import list_items, natural_sorted
 from planner.core.plan import Plan
 from planner.core.vms import is_average_vm
 from planner.schema import Vm
+
+PLURAL_NAME = re.compile(r"(?<!Window)(?<!s)s$")  # "File servers", but not "Windows" or "Access"
 
 
 def has_invented_name(plan: Plan, row: Vm) -> bool:
@@ -43,7 +46,10 @@ def describe_vms(plan: Plan, names: Iterable[str], max_items: int | None = None)
             groups[row.name] += 1
     items = list_items(real_names)
     for group, count in groups.items():
-        items.append(pluralize(count, f"{group} VM"))
+        if PLURAL_NAME.search(group):
+            items.append(f"{pluralize(count, 'VM')} ({group})")
+        else:
+            items.append(pluralize(count, f"{group} VM"))
     items += _count_by_size(nameless)
     if max_items and len(items) > max_items:
         items[max_items:] = ["others"]
