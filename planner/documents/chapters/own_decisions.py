@@ -41,11 +41,11 @@ def grouped_by_period(change: ChangePlan, table: Table) -> Table:
     return replace(table, rows=grouped.rows, groups=grouped.groups)
 
 
-def window_statements(change: ChangePlan) -> Iterator[str]:
+def window_statements(change: ChangePlan, *, has_am_pm: bool = False) -> Iterator[str]:
     timetable = change.timetable
     if timetable and timetable.windows:
         count = in_words(len(timetable.windows), "maintenance window")
-        yield f"The work needs {count} ({timetable.times()})."
+        yield f"The work needs {count} ({timetable.times(has_am_pm=has_am_pm)})."
         yield from timetable.warnings
     elif change.window_tasks:
         yield f"Schedule {task_numbers(change.window_tasks)} outside business hours."

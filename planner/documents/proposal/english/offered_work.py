@@ -30,6 +30,7 @@ from planner.documents.proposal.fault_outcomes import outcomes_by_kind
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.work_periods import outage_minutes
 from planner.offers.published import OfferedTask, OfferedWork
+from planner.offers.schema import Offer
 
 TO_CHECK = "We will check the following points before we start:"
 MAX_VM_NAMES = 12  # names and ranges
@@ -78,7 +79,10 @@ def offered_work(proposal: Proposal, key: str) -> OfferedWork:
 def _planned_work(proposal: Proposal, key: str) -> OfferedWork:
     plan = proposal.plans[key]
     changes = [cluster.change for cluster in proposal.work[key]]
-    work = _change_work(plan, changes[0]) if plan.is_change else migration_work(proposal, key)
+    if plan.is_change:
+        work = _change_work(plan, changes[0], proposal.offer)
+    else:
+        work = migration_work(proposal, key)
     omissions = (test for change in changes for test in change.omissions if not test.is_usual)
     duties = (duty for change in changes for duty in _duties_in_tasks(change))
     gaps = list(_support_gaps(proposal, key))
@@ -112,7 +116,7 @@ def _duties_in_tasks(change: ChangePlan) -> Iterator[str]:
         )
 
 
-def _change_work(plan: Plan, work: ChangePlan) -> OfferedWork:
+def _change_work(plan: Plan, work: ChangePlan, offer: Offer) -> OfferedWork:
     checks, duties = [], []
     for point in work.confirmations:
         if isinstance(point, LeftoverData):
@@ -128,7 +132,7 @@ def _change_work(plan: Plan, work: ChangePlan) -> OfferedWork:
         statement=client_downtime(work),
         warnings=(*fault_warnings(plan), *_warnings(work)),
         fault_outcomes=outcomes_by_kind(plan),
-        introduction=" ".join(_introduction(plan, work)),
+        introduction=" ".join(_introduction(plan, work, offer)),
         shortfalls=work.shortfalls,
         tasks=tuple(_offered_task(work, task) for task in work.tasks),
         confirmations=tuple(checks),
@@ -195,13 +199,13 @@ def _warnings(work: ChangePlan) -> Iterator[tuple[str, str]]:
         yield "Downtime", client_downtime(work)
 
 
-def _introduction(plan: Plan, work: ChangePlan) -> Iterator[str]:
+def _introduction(plan: Plan, work: ChangePlan, offer: Offer) -> Iterator[str]:
     if work.new_cluster:  # Another version is for the consultant to offer.
         cause = new_cluster_cause(plan)
         yield NEEDS_NEW_CLUSTER.format(cause) if cause else work.new_cluster.reason
     yield client_downtime(work)
     if work.timetable:
-        yield from window_statements(work)
+        yield from window_statements(work, has_am_pm=offer.has_month_first)
     elif tasks := work.window_tasks:
         verb = "needs" if len(tasks) == 1 else "need"
         yield f"{sentence(task_numbers(tasks))} {verb} a maintenance window."
