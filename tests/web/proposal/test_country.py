@@ -7,12 +7,17 @@ from django.urls import reverse
 
 from planner.core.formatting import clock_time
 from planner.documents.proposal.english.date_style import month_first
+from planner.documents.proposal.english.offered_work import offered_work
 from planner.models import CompanyDetails
 from planner.offers.schema import Edit
 from planner.services.company import company_of
 from planner.services.offer_defaults import new_offer
 from planner.services.sharing import create_link
 from planner.services.teams.teams import document_branding
+from tests.change_plan.own_work import with_work
+from tests.change_plan.test_tasks import more_memory, sound
+from tests.change_plan.test_windows import SUNDAYS
+from tests.documents.proposal.test_running_cluster import prepared
 from tests.services.test_dates_with_progress import on
 from tests.support.pages import form_data
 from tests.support.projects import reloaded
@@ -119,3 +124,25 @@ def test_north_american_proposal_has_its_dates_and_times_and_keeps_edits(
     assert "18:00" not in printed
     assert "31 January" not in printed
     assert "January\xa031, 2027" in client_page
+
+
+def test_north_american_change_has_its_window_in_twelve_hours():
+    plan = with_work(more_memory(sound()), window=SUNDAYS)
+
+    work = offered_work(prepared(plan, date_style="month_first").proposal, "A")
+
+    assert "6:00\xa0AM to 10:00\xa0AM" in work.introduction
+
+
+@pytest.mark.parametrize(("currency", "expected"), [("GBP", (10, "goods")), ("AUD", (None, None))])
+def test_tax_rate_is_remembered_only_in_the_same_currency(
+    web, row, team, proposal_url, currency, expected
+):
+    CompanyDetails.objects.create(team=team, currency="GBP")
+    typed = {"currency": currency, "vat_percent": "10", "tax_on": "goods"}
+    web.post(proposal_url, form_data(web.post(proposal_url, follow=True)) | typed)
+    assert offer_of(row).vat_percent == 10
+
+    offer = new_offer(team=team, plans={"A": row.document})
+
+    assert (offer.vat_percent, offer.tax_on) == expected
