@@ -66,8 +66,8 @@ def test_domain_controllers_that_can_share_node_are_reported(plan, expected):
 
 
 def test_fix_separates_domain_controllers_that_are_known_only_by_name():
-    plan = a_plan(*NODES, vms=(a_vm("DC01"), a_vm("DC02"), a_vm("Files")))
+    plan = a_plan(*NODES, vms=(a_vm("Domain controllers", count=2), a_vm("Files")))
 
     (fix,) = fixes_for(plan, "owners.domain-controllers-together", "vms")
 
-    assert [bool(vm.anti_affinity) for vm in fix.apply(plan, "vms").vms] == [True, True, False]
+    assert [bool(vm.anti_affinity) for vm in fix.apply(plan, "vms").vms] == [True, False]
