@@ -1,5 +1,6 @@
 """The client's licenses reduce the order, and take part in the choice of edition and servers."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -65,6 +66,7 @@ def test_remainder_is_ordered_in_two_core_packs():
         (1, "16-core license pack"),
         (4, "2-core license pack"),
     ]
+    assert re.findall(r"\d+", lines[0].remark)[:2] == ["96", "72"]  # needed, and owned
 
 
 def test_added_node_adds_only_its_own_cores_to_an_order():

@@ -2,8 +2,10 @@ import datetime
 
 import pytest
 
+from planner.core.working_days import MONDAY_TO_FRIDAY
 from planner.offers.schedule import calendar, with_dates
-from planner.offers.schema import Migration, MoveWave, Offer, Phase
+from planner.offers.schema import CHANGE_PLAN, Migration, MoveWave, Offer, Phase
+from planner.offers.task_dates import TaskDays, dated_phases
 
 TODAY = datetime.date(2026, 12, 23)
 PHASES = (
@@ -73,3 +75,24 @@ def test_phase_start_on_weekend_moves_to_monday():
     found = dates((Phase(name="Design", weeks=0),), start_on="2027-02-06")
 
     assert spans(found) == [("2027-02-08", "2027-02-08")]
+
+
+@pytest.mark.parametrize(
+    ("source", "waves_end", "handover_start"),
+    [(CHANGE_PLAN, "2027-02-09", "2027-02-10"), (None, "2027-02-19", "2027-02-22")],
+)
+def test_migration_ends_with_its_tasks_unless_its_days_were_entered(
+    source, waves_end, handover_start
+):
+    phases = (
+        Phase(name="Build and test", weeks=1),
+        Phase(name="Migration", days={"A": 10}, source=source),
+        Phase(name="Handover", days={"A": 1}),
+    )
+    wave = TaskDays(datetime.date(2027, 2, 8), datetime.date(2027, 2, 9), is_migration=True)
+
+    _, waves, handover = dated_phases(
+        Offer(start_on="2027-02-01", phases=phases), MONDAY_TO_FRIDAY, [wave]
+    )
+
+    assert (waves.ends_on, handover.starts_on) == (waves_end, handover_start)

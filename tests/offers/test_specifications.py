@@ -9,8 +9,10 @@ from planner.documents.cable_sheet import cables
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
 from planner.offers.purchases import purchases, with_cables_combined
+from planner.offers.server_materials import POOL_CONTROLLER
 from planner.schema import Cable
 from planner.sizing import quick_start
+from tests.support.builders import example
 from tests.support.kept_hosts import one_kept_host
 from tests.support.purchases import client_hardware
 
@@ -105,3 +107,34 @@ def test_workbook_has_the_speeds_of_the_order_list():
 
     speeds = [row[sheet.headers.index("Gbit/s")].value for row in sheet.rows]
     assert (speeds.count(25), speeds.count(None)) == (18, 2)
+
+
+@pytest.mark.parametrize(
+    ("bus", "has_controller"), [("sas", True), ("sata", True), ("nvme", False)]
+)
+def test_pool_server_needs_a_pass_through_controller_except_for_nvme(bus, has_controller):
+    plan = with_value(example("s2d-4node-2022"), "nodes/*/drives/*/bus", bus)
+
+    ((_, specification),) = specifications(plan, "Server")
+
+    assert (POOL_CONTROLLER in specification) is has_controller
+
+
+@pytest.mark.parametrize(("model", "expected"), [("L4", "2 \xd7 L4"), (None, "2 \xd7 GPU")])
+def test_server_is_ordered_with_its_gpus(model, expected):
+    plan = with_value(quick_start({}), "nodes/*/gpu_count", 2)
+
+    ((_, specification),) = specifications(with_value(plan, "nodes/*/gpu_model", model), "Server")
+
+    assert expected in specification
+
+
+@pytest.mark.parametrize(("teaming", "must_match"), [("NIC1, NIC3", True), ("NIC1, NIC2", False)])
+def test_new_cards_must_match_only_if_they_share_a_team(teaming, must_match):
+    others = "NIC2, NIC4" if must_match else "NIC3, NIC4"
+    ports = {teaming: "management, VMs, live migration", others: "iSCSI"}
+    plan = quick_start({"cards": {"Card 1": "2 x 25", "Card 2": "2 x 25"}, "ports": ports})
+
+    remarks = " ".join(line.remark for line in bill_of_materials(plan))
+
+    assert ("SET team" in remarks) is must_match

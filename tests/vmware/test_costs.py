@@ -358,7 +358,7 @@ def test_no_break_even_is_reported_when_running_costs_erase_saving():
     support = MoveCost(item="Support", amounts_cents=(0, 3000, 0, 5000))
 
     first = by_month((vmware, storage, support))[1]
-    assert first[0] > first[1]
+    assert first == pytest.approx((1000 + 500 / 60, 5000 / 60))
     assert pays_off_in_month((vmware, storage, support)) is None
     assert pays_off_in_month((vmware, storage)) == 1
 

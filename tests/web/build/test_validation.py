@@ -17,6 +17,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.validation import store_validation_report
 from planner.validation.forecast import forecast
 from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
+from planner.validation.report_files import reader
 from tests.services.test_validation_files import DATA
 from tests.support.builders import EXAMPLES, a_node, a_plan
 
@@ -147,6 +148,17 @@ def test_invalid_report_file_is_rejected_with_specific_error(sign_in, alice, row
     assert message in page.text
     assert "<title>Error: " in page.text
     assert not models.ValidationFile.objects.exists()
+
+
+@pytest.mark.parametrize(("spare_bytes", "is_stored"), [(0, True), (-1, False)])
+def test_report_above_the_size_limit_is_refused_instead_of_cut_off(
+    sign_in, alice, row, monkeypatch, spare_bytes, is_stored
+):
+    monkeypatch.setattr(reader, "MAX_BYTES", len(DATA) + spare_bytes)
+
+    upload(sign_in(alice), row, DATA)
+
+    assert models.ValidationFile.objects.exists() is is_stored
 
 
 def test_upload_asks_user_to_remove_a_report_when_plan_has_maximum_number_of_reports(

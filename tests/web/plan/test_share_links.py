@@ -544,6 +544,15 @@ def test_client_sees_rounded_figures_and_no_empty_columns():
     assert not any("." in each.value for each in shown.figures)
 
 
+@pytest.mark.parametrize(("node_count", "row_count"), [(4, 4), (5, 1)])
+def test_more_than_four_identical_nodes_share_a_row(node_count, row_count):
+    plan = a_plan(*(a_node(f"HV0{number}", memory_gib=512) for number in range(node_count)))
+
+    shown = plan_overview(plan, rules.check(plan), with_findings=False)
+
+    assert len(shown.chapters[0].registers[0].rows) == row_count
+
+
 def test_link_without_findings_hides_typed_fault(client, team, alice):
     fault = Observation(kind="other", subject="cluster", on="2026-03-02", detail="Tom unplugged it")
     row = create_plan(team=team, plan=replace(running_cluster(), observed=(fault,)), by=alice)
