@@ -275,6 +275,8 @@ def test_size_that_today_lacks_is_an_open_purchase(answers, pattern, item):
     assert (ordered(unchanged), ordered(change)) == ({}, {item: 1})
     assert added_purchases(unchanged, change) == purchases(change)
     assert purchases(change)[0].item.startswith(f"{item} (depends on today's")
+    (group,) = {line.group for line in bill_of_materials(change) if line.item == item}
+    assert group == ("Storage" if item in ("Storage expansion", "Drive upgrade") else "Servers")
 
 
 def test_restoring_removed_memory_is_no_added_purchase():

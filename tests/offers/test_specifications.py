@@ -138,3 +138,23 @@ def test_new_cards_must_match_only_if_they_share_a_team(teaming, must_match):
     remarks = " ".join(line.remark for line in bill_of_materials(plan))
 
     assert ("SET team" in remarks) is must_match
+
+
+@pytest.mark.parametrize("chassis", [None, "Enclosure"])
+def test_only_server_cables_may_be_needless_in_a_chassis(chassis):
+    plan = with_value(quick_start({}), "nodes/*/chassis", chassis)
+
+    cables = [line for line in bill_of_materials(plan) if line.group == "Cables"]
+
+    assert ["chassis" in line.remark for line in cables] == [
+        bool(chassis) and "from a server" in line.specification for line in cables
+    ]
+
+
+@pytest.mark.parametrize(("other_roles", "states_limit"), [((), True), (("File Server",), False)])
+def test_standard_licenses_state_a_vm_limit_only_for_pure_hosts(other_roles, states_limit):
+    plan = replace(quick_start({"vms": "4 x 2/4/60"}), edition="standard")
+
+    lines = bill_of_materials(with_value(plan, "host/other_roles", other_roles))
+
+    assert any("allow up to" in line.remark for line in lines) is states_limit

@@ -351,6 +351,15 @@ def test_legacy_migration_costs_are_replaced_by_offer_prices():
     assert with_offered_costs(once) == once
 
 
+def test_cost_comparison_notes_the_licenses_that_the_client_owns():
+    licenses = replace(a_line("licences", 600_000), quantity={"A": 8}, owned=2)
+    offer = replace(LARGE, prices=(licenses,), migration=Migration(currency="USD", costs=(FORMER,)))
+
+    _, cost = with_offered_costs(offer).migration.costs
+
+    assert (cost.note, cost.amounts_cents[1]) == ("8 required, 2 already owned", 6 * 600_000)
+
+
 def test_no_break_even_is_reported_when_running_costs_erase_saving():
     """New storage makes staying more expensive at first, but migrating costs more in support."""
     vmware = MoveCost(item="VMware", amounts_cents=(300, 0, 500, 0))

@@ -12,6 +12,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
 from planner.services.sharing import link_token
 from planner.sizing import quick_start
+from planner.web.sharing.forms import IS_PLAN_VERSION, IS_PROPOSAL_VERSION
 from tests.support.released_proposals import release_offer
 from tests.web.wizard.pages import visit
 
@@ -81,7 +82,7 @@ def test_version_of_other_content_gets_a_message(web, row, publish, shows, shown
 
     form = submit(web, open_form(web, row), shows=shows, shown=shown).context["link_form"]
 
-    assert form.has_error("shown", "other_content")
+    assert form.errors["shown"] == [IS_PLAN_VERSION if shows == "proposal" else IS_PROPOSAL_VERSION]
     assert form["label"].value() == "Contractor"
     assert not ShareLink.objects.exists()
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 from django.urls import reverse
+from django.utils.text import slugify
 
 from planner.models import ClientReply
 from planner.offers import offer_json
@@ -73,7 +74,9 @@ def test_shared_proposal_shows_design_prices_payment_terms_and_dates(
         assert [f"{each / 100:,.2f}" in page for each in cents] == [True] * 2
     assert all(each.when in page for each in offer.payments)
     assert proposal.phases[-1].end.strftime("%-d %B %Y") in page
-    assert client.get(f"{address}plan.pdf").content == b"%PDF-1.7"
+    pdf = client.get(f"{address}plan.pdf")
+    assert pdf.content == b"%PDF-1.7"
+    assert slugify(released.offer.plan.client_name) in pdf["Content-Disposition"]
 
 
 def test_shared_proposal_draws_the_cluster_without_names_or_addresses(
