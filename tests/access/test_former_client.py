@@ -7,6 +7,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner import plan_json
+from planner.core.paths import with_value
 from planner.importers.vms.files import read_inventory
 from planner.models import Action, Guest, Plan as PlanRow, Role
 from planner.schema import Client
@@ -14,10 +15,12 @@ from planner.services import approval, build_records, cluster_reports, moves, va
 from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.client_periods import confirm_same_client
 from planner.services.import_vms import imported_vms
+from planner.services.permissions import authorize
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
 from planner.validation.report_files.reader import report_from_file
+from planner.web.plan_access import may_see_revision
 from tests.services.test_validation_files import DATA, REPORT
 from tests.support.cluster_reports import report_bytes
 from tests.support.vm_imports import add_export
@@ -276,3 +279,13 @@ def test_renamed_former_client_is_listed_once(row, change_client, sign_in, alice
     (names,) = sign_in(alice).get(reverse("team-clients", args=[row.team_id])).context["former"]
 
     assert [each.name for each in names] == ["Fabrikam", "Contoso"]
+
+
+def test_guest_sees_exactly_the_revisions_since_the_change(row, change_client, alice, mallory):
+    change_client()
+    later = with_value(replace(PLAN, client=Client(name="Globex")), "nodes/*/memory_gib", 768)
+    save_plan(row=row, plan=later, version=row.version, by=alice)
+
+    for user, expected in ((mallory, [2, 3]), (alice, [1, 2, 3])):
+        opened = authorize(user, row.code, Action.READ)
+        assert [number for number in range(5) if may_see_revision(opened, number)] == expected

@@ -1,11 +1,15 @@
 """Tests for the access checks that all plan and team pages share."""
 
+from types import SimpleNamespace
+
 import pytest
 from django.http import HttpResponse
+from django.urls import reverse
 
 from planner.models import Guest, Team, User
+from planner.services.permissions import allowed_actions
 from planner.services.plans.saving import create_plan
-from planner.web.plan_access import plan_page
+from planner.web.plan_access import SIGNED_OUT, OpenedPlan, plan_page
 from tests.support.builders import a_plan
 
 
@@ -41,3 +45,51 @@ def test_user_who_lost_access_is_not_listed_as_viewing(
     lose_access(row)
 
     assert ("Also viewing: Mallory" in sign_in(alice).get(f"{page}findings/").text) is sees
+
+
+@pytest.mark.parametrize(
+    ("member_role", "guest_role", "is_closed", "editable", "edits_for_team"),
+    [
+        ("editor", None, False, True, True),
+        ("editor", None, True, False, False),
+        ("viewer", None, False, False, False),
+        ("viewer", "editor", False, True, False),
+        (None, "editor", False, True, False),
+    ],
+)
+def test_only_editors_may_edit_an_open_plan(
+    member_role, guest_role, is_closed, editable, edits_for_team
+):
+    row = SimpleNamespace(member_role=member_role, guest_role=guest_role)
+
+    opened = OpenedPlan(row, a_plan(), allowed_actions(row), is_closed=is_closed)
+
+    assert (opened.editable, opened.edits_for_team) == (editable, edits_for_team)
+
+
+@pytest.mark.parametrize(
+    ("role", "is_change", "completed_in", "expected"),
+    [
+        ("editor", True, None, True),
+        ("viewer", True, None, False),
+        ("editor", False, None, False),
+        ("editor", True, 4, False),
+    ],
+)
+def test_only_an_editor_may_complete_an_unfinished_change(role, is_change, completed_in, expected):
+    row = SimpleNamespace(
+        member_role=role, guest_role=None, is_planned_change=is_change, completed_in=completed_in
+    )
+
+    assert OpenedPlan(row, a_plan(), allowed_actions(row)).may_complete is expected
+
+
+@pytest.mark.parametrize(("page", "can_restore"), [("plan-proposal", True), ("plan", False)])
+def test_signed_out_user_is_promised_the_input_only_if_it_can_be_restored(
+    client, team, alice, page, can_restore
+):
+    row = create_plan(team=team, plan=a_plan(), by=alice)
+
+    answer = client.post(reverse(page, args=[row.code]), headers={"HX-Request": "true"})
+
+    assert (SIGNED_OUT in answer.text) is can_restore

@@ -2,12 +2,14 @@
 
 import re
 from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.text import slugify
 
-from planner.models import ClientReply
+from planner.models import ClientReply, ShareLink
 from planner.offers import offer_json
 from planner.offers.prices import total, vat
 from planner.offers.schema import Migration, MoveWave
@@ -15,6 +17,8 @@ from planner.schema import Client
 from planner.services import sharing
 from planner.services.client_replies import settle_reply
 from planner.services.plans.saving import create_plan, save_plan
+from planner.services.proposal_links import ensure_client_link, proposal_for_link
+from planner.services.releases import withdraw_release
 from planner.sizing import quick_start
 from planner.web.sharing.proposal_content import ProposalContent, load_released_proposal
 from tests.compatibility.former_wording import former
@@ -343,3 +347,29 @@ def test_two_rooms_are_pictured_after_the_loss_of_a_room(client, address, rows, 
     ((_, _, failure),) = page.context["content"].failed_clusters
     assert [part.kind for part in failure.parts] == ["site"]
     assert "<h2>If a room is lost</h2>" in page.text
+
+
+def test_link_showed_the_newest_version_that_was_not_yet_withdrawn(release, alice):
+    first, second = release(), release(discount_percent=5)
+    second.refresh_from_db()
+    link = ensure_client_link(release=second, by=alice)
+    before = timezone.now()
+
+    withdraw_release(release=second, by=alice, because="Wrong price")
+
+    assert link.label == first.plan.client_name
+    assert proposal_for_link(link, as_of=before) == second
+    assert proposal_for_link(link, as_of=timezone.now()) == first
+
+
+@pytest.mark.parametrize(("spare_days", "is_extended"), [(0, True), (1, False)])
+def test_client_link_is_extended_unless_it_outlasts_the_proposal(
+    release, alice, spare_days, is_extended
+):
+    released = release()
+    released.refresh_from_db()
+    link = ensure_client_link(release=released, by=alice)
+    expiry = timezone.now() + (released.valid_until - timezone.localdate()) + timedelta(spare_days)
+    ShareLink.objects.filter(pk=link.pk).update(expires_at=expiry)
+
+    assert (ensure_client_link(release=released, by=alice).expires_at > expiry) is is_extended
