@@ -1,0 +1,131 @@
+"""Mutation test of a seeded sample of conditions, comparisons and arithmetic.
+
+    python -m bench.mutations --seed 1 --count 24 planner/offers
+
+It needs the file ``.coverage`` with a context for each test (see CONTRIBUTING.md). Each mutant is
+written to a copy of the repository, where the tests that execute its line run until one fails.
+"""
+
+import argparse
+import ast
+import random
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
+from typing import NamedTuple
+
+from coverage import CoverageData
+
+ROOT = Path(__file__).resolve().parent.parent
+NOT_COPIED = shutil.ignore_patterns(".*", "var")
+TESTS_FAILED = 1  # pytest's exit status
+SWAPPED: dict[type[ast.AST], type] = {
+    ast.Lt: ast.LtE,
+    ast.LtE: ast.Lt,
+    ast.Gt: ast.GtE,
+    ast.GtE: ast.Gt,
+    ast.Eq: ast.NotEq,
+    ast.NotEq: ast.Eq,
+    ast.Is: ast.IsNot,
+    ast.IsNot: ast.Is,
+    ast.In: ast.NotIn,
+    ast.NotIn: ast.In,
+    ast.And: ast.Or,
+    ast.Or: ast.And,
+    ast.Add: ast.Sub,
+    ast.Sub: ast.Add,
+    ast.Mult: ast.FloorDiv,
+    ast.Div: ast.Mult,
+    ast.FloorDiv: ast.Mult,
+}
+
+
+class Mutant(NamedTuple):
+    path: Path
+    line: int
+    position: int  # of the node in ``ast.walk``
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("paths", nargs="+", type=Path, help="modules or folders")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--count", type=int, default=24)
+    parser.add_argument("--max-tests", type=int, help="the limit for each mutant")
+    parser.add_argument("--only", type=int, nargs="+", help="the numbers of mutants to repeat")
+    options = parser.parse_args()
+    coverage = CoverageData(str(ROOT / ".coverage"))
+    coverage.read()
+    chance = random.Random(options.seed)  # noqa: S311 - no secret
+    mutants = chance.sample(list(_mutants(options.paths)), options.count)
+    with tempfile.TemporaryDirectory() as folder:
+        copy = shutil.copytree(ROOT, Path(folder) / "copy", ignore=NOT_COPIED)
+        for number, mutant in enumerate(mutants, start=1):
+            if options.only and number not in options.only:
+                continue
+            tests = _tests_of(mutant, coverage)[: options.max_tests]
+            source, change = _mutate(mutant)
+            (copy / mutant.path).write_text(source)
+            result = "caught" if tests and _fails(tests, copy) else f"SURVIVED {len(tests)} tests"
+            shutil.copy(ROOT / mutant.path, copy / mutant.path)
+            print(f"{number} {result}: {mutant.path}:{mutant.line}: {change}", flush=True)
+
+
+def _mutants(paths: list[Path]) -> Iterator[Mutant]:
+    for path in paths:
+        for module in sorted(path.rglob("*.py")) if path.is_dir() else [path]:
+            tree = ast.parse(module.read_text())
+            functions = [node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)]
+            executed = {node for function in functions for node in ast.walk(function)}
+            for index, node in enumerate(ast.walk(tree)):
+                if node in executed and isinstance(node, ast.expr) and _swap_operator(node):
+                    yield Mutant(module, node.lineno, index)
+
+
+def _swap_operator(node: ast.AST) -> bool:
+    """Replace the node's operator with its closest rival, and return whether it has one."""
+    if isinstance(node, ast.Compare) and type(node.ops[0]) in SWAPPED:
+        node.ops[0] = SWAPPED[type(node.ops[0])]()
+        return True
+    if isinstance(node, ast.BoolOp | ast.BinOp) and type(node.op) in SWAPPED:
+        node.op = SWAPPED[type(node.op)]()
+        return True
+    return False
+
+
+def _mutate(mutant: Mutant) -> tuple[str, str]:
+    """Return the module's mutated source, and the expression that has changed."""
+    tree = ast.parse(mutant.path.read_text())
+    node = list(ast.walk(tree))[mutant.position]
+    _swap_operator(node)
+    return ast.unparse(tree), ast.unparse(node)
+
+
+def _tests_of(mutant: Mutant, coverage: CoverageData) -> list[str]:
+    """Return the first case of each test that executes the line, then the second, and so on."""
+    contexts = coverage.contexts_by_lineno(str(ROOT / mutant.path)).get(mutant.line, [])
+    case_counts: Counter[str] = Counter()
+    case_numbers = {}
+    for test in sorted({context.rpartition("|")[0] for context in contexts if context}):
+        function = test.partition("[")[0]
+        case_counts[function] += 1
+        case_numbers[test] = case_counts[function]
+    return sorted(case_numbers, key=lambda test: case_numbers[test])
+
+
+def _fails(tests: list[str], folder: Path) -> bool:
+    command = [sys.executable, "-B", "-m", "pytest", "-xq", "-p", "no:cacheprovider", *tests]
+    run = subprocess.run(  # noqa: S603 - our own tests
+        command, cwd=folder, capture_output=True, text=True, check=False
+    )
+    if run.returncode > TESTS_FAILED:
+        raise SystemExit(run.stdout + run.stderr)
+    return run.returncode == TESTS_FAILED
+
+
+if __name__ == "__main__":
+    main()
