@@ -47,15 +47,12 @@ def _full_windows(groups: Sequence[Group], length: int) -> Iterator[str]:
     window = f"the window of {hours(length / 60)}"
     longest = max(groups, key=lambda group: group.minutes / group.usable_share)
     needed = hours(ceil(longest.minutes / longest.usable_share / 60))
+    remedy = f"A window of {needed} is needed."
     if too_long:
-        subject = "With time for a rollback, it" if longest.usable_share < 1 else "It"
-        yield (
-            f"{_named(too_long).capitalize()} will not fit in {window}. {subject} would have to "
-            f"last {needed}."
-        )
+        yield f"{_named(too_long).capitalize()} will not fit in {window}. {remedy}"
     if tight:
-        remedy = "" if too_long else f" A window of {needed} is needed."
-        yield f"{window.capitalize()} leaves too little time to roll back {_named(tight)}.{remedy}"
+        warning = f"{window.capitalize()} leaves too little time to roll back {_named(tight)}."
+        yield warning if too_long else f"{warning} {remedy}"
     if unknown:
         yield f"The duration of {_named(unknown)} is unknown, and may exceed {window}."
 

@@ -83,4 +83,4 @@ def test_task_that_cannot_be_rolled_back_may_fill_its_window(minutes, fits):
 
     assert change.timetable.period_of(change.tasks[-1].number).is_overfull is not fits
     assert len(change.timetable.warnings) == (0 if fits else 1)
-    assert "rollback" not in " ".join(change.timetable.warnings)
+    assert all("A window of 7" in warning for warning in change.timetable.warnings)
