@@ -4,6 +4,7 @@
 
 It needs the file ``.coverage`` with a context for each test (see CONTRIBUTING.md). Each mutant is
 written to a copy of the repository, where the tests that execute its line run until one fails.
+Those tests must pass without the mutation.
 """
 
 import argparse
@@ -21,6 +22,7 @@ from typing import NamedTuple
 from coverage import CoverageData
 
 ROOT = Path(__file__).resolve().parent.parent
+COVERAGE = ROOT / ".coverage"
 NOT_COPIED = shutil.ignore_patterns(".*", "var")
 TESTS_FAILED = 1  # pytest's exit status
 SWAPPED: dict[type[ast.AST], type] = {
@@ -58,10 +60,14 @@ def main() -> None:
     parser.add_argument("--max-tests", type=int, help="the limit for each mutant")
     parser.add_argument("--only", type=int, nargs="+", help="the numbers of mutants to repeat")
     options = parser.parse_args()
-    coverage = CoverageData(str(ROOT / ".coverage"))
+    if not COVERAGE.exists():
+        parser.error("record the coverage first, as CONTRIBUTING.md describes")
+    coverage = CoverageData(str(COVERAGE))
     coverage.read()
     chance = random.Random(options.seed)  # noqa: S311 - no secret
-    mutants = chance.sample(list(_mutants(options.paths)), options.count)
+    paths = [path.resolve().relative_to(ROOT) for path in options.paths]
+    candidates = list(_mutants(paths))
+    mutants = chance.sample(candidates, min(options.count, len(candidates)))
     with tempfile.TemporaryDirectory() as folder:
         copy = shutil.copytree(ROOT, Path(folder) / "copy", ignore=NOT_COPIED)
         for number, mutant in enumerate(mutants, start=1):
