@@ -5,6 +5,8 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
+from planner.analysis.placement.tolerance import placement_tolerance
+from planner.analysis.placement.unplaced_vms import certainly_lacks_room
 from planner.documents.build_plan import build_plan
 from planner.documents.html import document_html
 from planner.documents.open_questions import open_questions
@@ -189,3 +191,11 @@ def test_growth_that_was_entered_for_one_resource_keeps_its_warning():
 
     assert not proposal_of(plan).best.failure("server").is_outgrown
     assert proposal_of(growing).best.failure("server").is_outgrown
+
+
+@pytest.mark.parametrize("vm_count", [20, 21, 22, 28, 29])
+@pytest.mark.parametrize("size", ["2/8/100", "6/2/100"])
+def test_totals_prove_a_shortage_exactly_where_equal_vms_do_not_fit(vm_count, size):
+    plan = running("2 x 16 cores, 256 GB", f"{vm_count} x {size}")
+
+    assert certainly_lacks_room(plan, 1) is not placement_tolerance(plan).fits
