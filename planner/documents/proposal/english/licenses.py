@@ -15,7 +15,8 @@ from planner.core.formatting import pluralize
 from planner.core.kept_hosts import existing_hosts, kept_hosts
 from planner.core.labels import system_name
 from planner.core.plan import Plan
-from planner.documents.proposal.english.side_costs import WINDOWS_SERVER_CALS, mentions
+from planner.documents.proposal.english.side_costs import WINDOWS_SERVER_CALS
+from planner.documents.proposal.english.side_purchases import is_priced
 from planner.offers.clusters import clusters_of
 from planner.offers.license_materials import license_name
 from planner.offers.licenses import (
@@ -77,14 +78,9 @@ def license_assumptions(offer: Offer, key: str, plan: Plan) -> Iterator[str]:
         if (
             has_newer_hosts
             and any(windows_guests(cluster).values())
-            and not _sells_cals(offer, key)
+            and not is_priced(offer, WINDOWS_SERVER_CALS, key)
         ):
             yield ACCESS_LICENSES
-
-
-def _sells_cals(offer: Offer, key: str) -> bool:
-    lines = (line for line in offer.prices or () if line.quantity.get(key) and not line.optional)
-    return any(mentions(WINDOWS_SERVER_CALS, line.name) for line in lines)
 
 
 def _statement(plan: Plan) -> str:
