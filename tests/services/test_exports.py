@@ -1,7 +1,7 @@
 """Tests of document exports, which are stored temporarily and reused for identical content."""
 
 from dataclasses import replace
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 
 import pytest
 from django.core.files.base import ContentFile
@@ -24,7 +24,7 @@ from tests.support.builders import a_plan
 pytestmark = pytest.mark.django_db
 
 NOW = datetime(2026, 3, 1, 12, tzinfo=UTC)
-LEASE = timedelta(seconds=20)
+LEASE = jobs.lease()
 
 
 @pytest.fixture

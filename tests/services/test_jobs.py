@@ -17,7 +17,7 @@ from tests.support.builders import a_plan
 pytestmark = pytest.mark.django_db
 
 NOW = datetime(2026, 3, 1, 12, tzinfo=UTC)
-LEASE = timedelta(seconds=20)
+LEASE = jobs.lease()
 MOMENT = timedelta(microseconds=1)
 
 
