@@ -392,3 +392,11 @@ def test_built_in_prices_have_source_and_date_and_are_unconfirmed():
     today = datetime.date(2026, 12, 22)
     assert (STANDARD.days_old(today), STANDARD.why_old(today)) == (231, "more than 180 days old")
     assert (CLOUD_FOUNDATION.days_old(today), VSPHERE_FOUNDATION.days_old(today)) == (175, 0)
+
+
+def test_only_the_date_of_a_quote_is_marked_as_the_day_of_its_entry():
+    quote = a_quote(100)
+
+    assert quote.origin == "Vendor, as of 15 December 2026"
+    assert replace(quote, kind="list").origin == "Vendor, 15 December 2026"
+    assert replace(quote, date="").origin == "Vendor"

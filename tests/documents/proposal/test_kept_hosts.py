@@ -215,3 +215,10 @@ def test_further_shutdown_is_announced_to_the_client_without_node_names():
 
     assert "The client" not in notice
     assert not any(node.name in notice for node in standalone().nodes)
+
+
+def test_statement_names_the_task_that_stops_vms_outside_the_waves():
+    (outage,) = (task for task in dated(standalone()).tasks if task.downtime != "none")
+
+    assert work_of(standalone()).statement.endswith(f"VMs stop during task {outage.number}.")
+    assert "VMs stop" not in work_of(esxi()).statement
