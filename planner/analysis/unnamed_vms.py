@@ -14,7 +14,7 @@ from planner.core.plan import Plan
 from planner.core.vms import is_average_vm
 from planner.schema import Vm
 
-PLURAL_NAME = re.compile(r"(server|controller|host|desktop|machine|VM)s$", re.IGNORECASE)
+PLURAL_NAME = re.compile(r"(?<!Window)(?<!s)s$")  # "File servers", but not "Windows" or "Access"
 
 
 def has_invented_name(plan: Plan, row: Vm) -> bool:

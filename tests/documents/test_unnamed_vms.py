@@ -18,7 +18,7 @@ from tests.support.builders import a_plan
 ROWS = (
     Vm(name="DC-1"),
     Vm(name="SQL", count=2),
-    Vm(name="File servers", count=2),
+    Vm(name="Databases", count=2),
     Vm(name="VM-C", count=3, memory_gib=8),
     Vm(name="Size-A", memory_gib=11),
     Vm(name="Workload-B", count=2, memory_gib=10),
@@ -29,7 +29,7 @@ ROWS = (
     ("names", "description"),
     [
         (["SQL-2", "DC-1"], "DC-1 and 1 SQL VM"),
-        (["File servers-1"], "1 VM (File servers)"),
+        (["Databases-1"], "1 VM (Databases)"),
         (["VM-C-1", "VM-C-3"], "2 VMs with 8 GiB of memory each"),
         (["Size-A", "Workload-B-1", "Workload-B-2"], "3 VMs with about 10 GiB of memory each"),
     ],
