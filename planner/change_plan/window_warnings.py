@@ -49,6 +49,8 @@ def _full_windows(groups: Sequence[Group], length: int) -> Iterator[str]:
     needed = hours(ceil(longest.minutes / longest.usable_share / 60))
     remedy = f"A window of {needed} is needed."
     if too_long:
+        if longest.usable_share < 1:
+            remedy = f"With time for a rollback, a window of {needed} is needed."
         yield f"{_named(too_long).capitalize()} will not fit in {window}. {remedy}"
     if tight:
         warning = f"{window.capitalize()} leaves too little time to roll back {_named(tight)}."

@@ -37,7 +37,8 @@ def test_a_quarter_of_each_window_stays_free():
 
 
 @pytest.mark.parametrize(
-    ("minutes", "warning"), [(181, "A window of 5"), (241, "Task 2 will not fit")]
+    ("minutes", "warning"),
+    [(181, "A window of 5"), (241, "Task 2 will not fit"), (241, "a rollback, a window of 6")],
 )
 def test_long_task_is_flagged_and_never_split(minutes, warning):
     change = two_visits(minutes, 30)
