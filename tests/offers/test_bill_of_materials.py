@@ -8,7 +8,7 @@ from planner.offers.bill_of_materials import bill_of_materials, not_included
 from planner.offers.clusters import plan_of_clusters
 from planner.offers.licenses import DESKTOPS
 from planner.offers.pieces import priced_quantities
-from planner.schema import Certification, NicTeam, Quorum, Witness
+from planner.schema import Certification, Drive, NicTeam, Quorum, Witness
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_nic, a_node, a_plan, example
 from tests.support.purchases import in_price_units
@@ -208,3 +208,21 @@ def test_switch_has_ports_for_the_link_cables_that_are_ordered():
     (switch,) = (line for line in lines if line.item == "Fibre Channel switch")
     assert "at least 8 ports" in switch.specification
     assert "2 for links between rooms" in switch.specification
+
+
+def test_only_cache_drives_need_high_endurance():
+    plan = example("s2d-4node-2022")
+    drives = (
+        Drive(name="Cache", media="nvme", count=2, size_gib=1490),
+        Drive(name="Capacity", media="ssd", count=4, size_gib=3576),
+    )
+    plan = replace(plan, nodes=tuple(replace(node, drives=drives) for node in plan.nodes))
+
+    needs_endurance = {count: "writes per day" in text for count, text in lines(plan, "Drive")}
+
+    assert needs_endurance == {8: True, 16: False}
+
+
+def test_rack_rails_are_needed_only_for_new_devices():
+    assert "Rack rails and power cords" in not_included(example("iscsi-2node-2025"))
+    assert "Rack rails and power cords" not in not_included(example("running-2node-2022"))

@@ -4,6 +4,8 @@ import pytest
 
 from planner.offers import offer_json
 from planner.offers.offer_json import InvalidOfferError
+from planner.offers.schema import Migration, MoveCost
+from planner.offers.stored_texts import without_former_costs
 from tests.support.any_plan import for_any
 from tests.support.offers import offers
 
@@ -130,3 +132,13 @@ def test_file_that_is_not_offer_json_is_rejected(document, expected):
         offer_json.loads(document)
 
     assert str(error.value) == expected
+
+
+@pytest.mark.parametrize(("server_cents", "replaces_hosts"), [(500, True), (0, False)])
+def test_former_cost_of_new_servers_for_staying_means_replaced_hosts(server_cents, replaces_hosts):
+    renewal = MoveCost(item="VMware", amounts_cents=(300, 0))
+    servers = MoveCost(item="Servers", amounts_cents=(server_cents, 900))
+
+    migration = without_former_costs(Migration(years=(3,), costs=(renewal, servers)))
+
+    assert (migration.costs, migration.replaces_hosts) == ((renewal,), replaces_hosts)

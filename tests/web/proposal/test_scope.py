@@ -66,6 +66,7 @@ def test_cleared_migration_is_not_billed_and_returns_with_its_days(web, row, ali
     without = printed(row, alice)
     assert before.totals["A"] - without.totals["A"] == 400_000
     assert without.offer.exclusions[0] == Clause.NO_MIGRATION.value
+    assert Clause.NO_UPGRADES.value in without.offer.exclusions
     assert Clause.MIGRATES.value not in without.offer.duties.provider
 
     edit(web, row, {"migrates": "on"})
