@@ -9,6 +9,7 @@ from planner.offers.clusters import plan_of_clusters
 from planner.offers.licenses import DESKTOPS
 from planner.offers.pieces import priced_quantities
 from planner.schema import Certification, Drive, NicTeam, Quorum, Witness
+from tests.change_plan.test_tasks import more_memory, sound
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_nic, a_node, a_plan, example
 from tests.support.purchases import in_price_units
@@ -225,4 +226,4 @@ def test_only_cache_drives_need_high_endurance():
 
 def test_rack_rails_are_needed_only_for_new_devices():
     assert "Rack rails and power cords" in not_included(example("iscsi-2node-2025"))
-    assert "Rack rails and power cords" not in not_included(example("running-2node-2022"))
+    assert "Rack rails and power cords" not in not_included(more_memory(sound()))
