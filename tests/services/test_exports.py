@@ -1,7 +1,7 @@
 """Tests of document exports, which are stored temporarily and reused for identical content."""
 
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from django.core.files.base import ContentFile
@@ -24,7 +24,7 @@ from tests.support.builders import a_plan
 pytestmark = pytest.mark.django_db
 
 NOW = datetime(2026, 3, 1, 12, tzinfo=UTC)
-LEASE = jobs.lease()
+LEASE = timedelta(minutes=10)  # as configured in conftest.py
 
 
 @pytest.fixture

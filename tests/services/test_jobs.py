@@ -17,7 +17,7 @@ from tests.support.builders import a_plan
 pytestmark = pytest.mark.django_db
 
 NOW = datetime(2026, 3, 1, 12, tzinfo=UTC)
-LEASE = jobs.lease()
+LEASE = timedelta(minutes=10)  # as configured in conftest.py
 MOMENT = timedelta(microseconds=1)
 
 
