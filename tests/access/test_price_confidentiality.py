@@ -41,7 +41,7 @@ def test_prices_do_not_leak_to_guests_links_exports_or_copies(team, alice, sign_
     assert "Schneeglocke" in web.get(plan_url("plan-proposal", row)).text
 
     copy = duplicate_plan(row=row, by=alice, same_client=True)
-    web.post(plan_url("plan-servers-library-save", row), {"what": "plan", "name": "Small office"})
+    web.post(plan_url("plan-template", row), {"what": "plan", "name": "Small office"})
     ways_out = {
         **dict(all_that_a_guest_reads(row)),
         "share link": by_link(row, alice),

@@ -130,10 +130,15 @@ def _with_usual_witness(plan: Plan) -> Plan:
         return with_value(plan, "quorum/witness/type", "none")
     if plan_with_witness := propose_witness(plan, "quorum"):
         return plan_with_witness
+    return with_usual_share(plan) if plan.arrays_of("smb") or rooms_of(plan) else plan
+
+
+def with_usual_share(plan: Plan) -> Plan:
+    """Put the witness into a share on the plan's file server, or else on an example server."""
     file_servers = plan.arrays_of("smb")
-    if not (file_servers or rooms_of(plan)):
-        return plan
     server = file_servers[0].name if file_servers else WITNESS_SERVER
     share = default_witness_path(server, plan.cluster.name or FIRST_CLUSTER)
-    witness = Witness(type="file_share", path=share, on_cluster=False, uses_dfs=False)
+    witness = replace(
+        plan.quorum.witness, type="file_share", path=share, on_cluster=False, uses_dfs=False
+    )
     return with_value(plan, "quorum/witness", witness)

@@ -22,7 +22,6 @@ from planner.core.plan_templates import add_items, apply_network_template
 from planner.importers.hardware_list import SLUGS
 from planner.models import LibraryEntry
 from planner.services import library
-from planner.services.clients.client_change import client_names, present_revisions
 from planner.services.library import LibraryItem, Wanted
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.revisions import plan_as_of
@@ -31,7 +30,7 @@ from planner.web.grid.sections import BY_SLUG
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_version
-from planner.web.teams.library_forms import AddTemplateForm, TemplateForm
+from planner.web.teams.library_forms import AddTemplateForm
 
 OWNERS_NAMED = 3
 # plan section for each template type
@@ -95,16 +94,12 @@ def _render_page(
     request: PageRequest,
     opened: OpenedPlan,
     owner_name: str = "",
-    keep_form: TemplateForm | None = None,
     add_form: AddTemplateForm | None = None,
 ) -> HttpResponse:
     search = request.GET.get("library", "")
     lines, library_size = _hardware_lines(opened, owner_name, search)
     entries = _team_templates(opened)
-    vm = request.GET.get("vm", "")
-    preselected_part = f"vm/{vm}" if vm else f"node/{owner_name}"
     context = {
-        "keep_form": keep_form or TemplateForm(plan=opened.plan, first=preselected_part),
         "add_form": add_form or AddTemplateForm(entries=entries),
         "can_add": entries.exists(),
         "row": opened.row,
@@ -131,27 +126,6 @@ def _open_editable_plan_or_404(request: PageRequest, code: UUID) -> OpenedPlan:
     if not opened.editable:
         raise Http404
     return opened
-
-
-@plan_page
-@require_POST
-def save_template(request: PageRequest, code: UUID) -> HttpResponse:
-    opened = _open_editable_plan_or_404(request, code)
-    names = client_names(present_revisions(opened.row))
-    form = TemplateForm(request.POST, plan=opened.plan, client_names=names)
-    if form.is_valid():
-        kind, part = form.piece()
-        name = form.cleaned_data["name"]
-        try:
-            library.store_template(
-                team=opened.row.team, kind=kind, name=name, part=part, by=request.user
-            )
-        except library.LibraryError as error:
-            form.add_error("name", str(error))
-        else:
-            messages.success(request, f"“{name}” was saved to the team library.")
-            return redirect("plan-servers-library", code)
-    return _render_page(request, opened, keep_form=form)
 
 
 @plan_page

@@ -20,7 +20,6 @@ urlpatterns = [
     path("servers/clusters/", clusters.page, name="plan-servers-clusters"),
     path("servers/clusters/create/", clusters.create, name="plan-servers-clusters-create"),
     path("servers/library/", library.page, name="plan-servers-library"),
-    path("servers/library/keep/", library.save_template, name="plan-servers-library-save"),
     path("servers/library/add/", library.add_template, name="plan-servers-library-add"),
     path("servers/<slug:tab>/", servers.page, name="plan-servers-tab"),
     path("networks/", networks.page, name="plan-networks"),

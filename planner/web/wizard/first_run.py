@@ -6,6 +6,9 @@ everybody, until an editor opens it. In any other plan, every step has its answe
 
 from collections.abc import Sequence
 
+from django.http import HttpResponse
+from django.shortcuts import redirect
+
 from planner.models import Plan as PlanRow
 from planner.web.http import PageRequest
 from planner.web.wizard.steps import BEFORE_LAST, Step
@@ -18,6 +21,12 @@ def begin(request: PageRequest, row: PlanRow) -> None:
     codes = [*request.session.get(SESSION_KEY, ()), str(row.code)]
     request.session[SESSION_KEY] = codes[-MAX_PLANS:]
     _store_unvisited(row, BEFORE_LAST)
+
+
+def open_first_step(request: PageRequest, row: PlanRow) -> HttpResponse:
+    """Begin the first run of a plan that was created outside the wizard."""
+    begin(request, row)
+    return redirect("plan-wizard", row.code, "project")
 
 
 def unvisited(row: PlanRow) -> list[Step]:

@@ -12,7 +12,6 @@ ROUTES = {
     "plan-cluster": plan(READ, EDIT),
     "plan-cluster-tab": plan(READ, EDIT),
     "plan-servers-library": plan(EDIT, EDIT, guests=False),
-    "plan-servers-library-save": plan(None, EDIT, posted=200, guests=False),
     "plan-servers-library-add": plan(None, EDIT, posted=200, guests=False),
     "plan-servers-choice": plan(READ, EDIT, posted=200),
     "plan-servers-create": plan(None, EDIT),

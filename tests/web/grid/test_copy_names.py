@@ -67,7 +67,7 @@ def test_item_copied_on_its_page_gets_an_unused_name(web, row, page, kind, expec
 
 def test_nodes_from_a_template_get_unused_names(web, row):
     template = {"what": "node/SRV1", "name": "Standard host"}
-    web.post(reverse("plan-servers-library-save", args=[row.code]), template)
+    web.post(reverse("plan-template", args=[row.code]), template)
 
     wanted = {"version": 1, "entry": LibraryEntry.objects.get().pk, "count": 2}
     web.post(reverse("plan-servers-library-add", args=[row.code]), wanted)

@@ -12,6 +12,7 @@ from planner.models import LibraryEntry, Membership, Plan as PlanRow
 from planner.schema import Cable, Cluster, Interface, NicTeam, Vm, VmNic
 from planner.services.plans.saving import create_plan
 from tests.support.builders import EXAMPLES, a_network, a_nic, a_node, a_plan
+from tests.web.wizard.pages import visit
 
 pytestmark = pytest.mark.django_db
 
@@ -41,7 +42,7 @@ def web_of(user):
 
 
 def keep(user, row, what, name="Ours"):
-    address = reverse("plan-servers-library-save", args=[row.code])
+    address = reverse("plan-template", args=[row.code])
     return web_of(user).post(address, {"what": what, "name": name}, follow=True)
 
 
@@ -63,21 +64,6 @@ def row(team, alice):
 @pytest.fixture
 def empty(team, alice):
     return create_plan(team=team, plan=a_plan(title="Next"), by=alice)
-
-
-def test_plan_template_keeps_design_and_drops_client_data(team, alice, row):
-    keep(alice, row, "plan", "Small office")
-    entry = LibraryEntry.objects.get()
-
-    made = web_of(alice).post(reverse("team-library-plan", args=[team.pk, entry.pk]), follow=True)
-
-    new = plan_of(PlanRow.objects.exclude(pk=row.pk).get())
-    assert made.context["row"].title == new.title == "Small office"
-    assert (new.networks[0].vlan, new.networks[0].subnet) == (10, None)
-    assert new.nodes[0].interfaces == (Interface(network="LAN", via="Uplink"),)
-    assert new.vms[0].count == 3
-    assert not [each for each in ("ACME", "S-1", "10.0.0.") if each in plan_json.dumps(new)]
-    assert "ACME" not in str(entry.content)
 
 
 @pytest.mark.parametrize("name", sorted(each.name for each in EXAMPLES.glob("*.json")))
@@ -159,14 +145,20 @@ def test_template_from_other_team_cannot_be_added(alice, mallory, row):
     assert plan_of(hers).nodes == ()
 
 
-def test_node_and_vm_pages_link_to_save_as_template_form(alice, row):
+def test_node_and_vm_pages_lead_to_save_as_template_form(alice, row):
     web = web_of(alice)
-    for page, kind, link, what in (
-        ("servers", "nodes", "?of=HV01", "node/HV01"),
-        ("requirements", "vms", "?vm=SQL#keep", "vm/SQL"),
-    ):
-        item = web.get(reverse("plan-item", args=[row.code, page, kind, 1])).text
+    node = visit(web, reverse("plan-item", args=[row.code, "servers", "nodes", 1]))
+    vm = visit(web, reverse("plan-item", args=[row.code, "requirements", "vms", 1]))
 
-        assert f"{reverse('plan-servers-library', args=[row.code])}{link}" in item
-        page = web.get(reverse("plan-servers-library", args=[row.code]) + link)
-        assert f'value="{what}" selected' in page.text
+    pages = [node.follow("Open hardware library").follow("Save as"), vm.follow("Save as")]
+
+    selected = [page.tree.xpath("//select[@name='what']")[0].value for page in pages]
+    assert selected == ["node/HV01", "vm/SQL"]
+
+
+def test_template_form_of_an_earlier_release_still_saves(alice, row):
+    url = f"{row.get_absolute_url()}servers/library/keep/"
+
+    web_of(alice).post(url, {"what": "plan", "name": "Ours"}, follow=True)
+
+    assert LibraryEntry.objects.get().name == "Ours"

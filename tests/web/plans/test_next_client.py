@@ -1,0 +1,166 @@
+"""Tests copying a plan for another client, and saving and using a template."""
+
+from dataclasses import replace
+
+import pytest
+from django.urls import reverse
+
+from planner import plan_json
+from planner.core.assumptions import is_assumed
+from planner.core.plan_templates import for_other_clients
+from planner.designer.answering import answers_of
+from planner.models import LibraryEntry, Plan as PlanRow
+from planner.schema import OwnStep
+from planner.services import library
+from planner.services.plans.saving import create_plan
+from planner.services.plans.today import create_project
+from planner.sizing import quick_start
+from tests.support.marked_plans import MARK, lines_with_mark, marked
+from tests.support.marks import text_of
+from tests.web.wizard.pages import Page, example, open_step, visit
+
+pytestmark = pytest.mark.django_db
+
+STANDARD = {
+    "client": "Birch Legal",
+    "nodes": 2,
+    "server": "Dell PowerEdge R660, 2 x 16 cores, 256 GB",
+    "vms": "BIRCH-Practice: 16 x 2/8/100; BIRCH-DMS: 3 x 4/16/300",
+    "node_names": ["BL-HV1", "BL-HV2"],
+    "lan": "192.168.70.0/24, VLAN 77",
+    "domain": "birch.example",
+    "domain_controllers": "inside",
+}
+FILES = ("plan-json", "plan-documents-print", "plan-diagrams-drawio")
+PAGES = ("plan", "plan-history", "plan-wizard-all", "plan-findings", "plan-proposal")
+
+
+@pytest.fixture
+def standard(team, alice):
+    return create_plan(team=team, plan=quick_start(STANDARD), by=alice)
+
+
+def copy_of(web, row, **fields):
+    data = {"whom": "other", "name": "Globex", **fields}
+    return Page(web, web.post(reverse("plan-duplicate", args=[row.code]), data, follow=True))
+
+
+def save_template(web, row, **fields):
+    data = {"what": "plan", "name": "Small office", **fields}
+    web.post(reverse("plan-template", args=[row.code]), data)
+    return LibraryEntry.objects.get(kind="plan")
+
+
+def use(web, entry):
+    url = reverse("team-library-plan", args=[entry.team_id, entry.pk])
+    return Page(web, web.post(url, follow=True))
+
+
+def from_template(web, row, **fields):
+    return use(web, save_template(web, row, **fields))
+
+
+both_ways = pytest.mark.parametrize("start", [copy_of, from_template])
+
+
+@both_ways
+def test_next_client_gets_the_hardware_and_nothing_about_the_last_job(web, standard, start):
+    page = start(web, standard)
+
+    plan = page.row.document
+    assert page.step == "project"
+    assert [(node.name, node.model, node.memory_gib) for node in plan.nodes] == [
+        ("HV01", "PowerEdge R660", 256),
+        ("HV02", "PowerEdge R660", 256),
+    ]
+    assert plan.vms == ()
+    answers = answers_of(plan)
+    assert (answers.vlan, answers.domain_controllers) == (0, "outside")
+    assert {"subnet", "domain", "domain_controllers"} <= answers.defaults
+    assert "workload" in page.row.unvisited_steps
+    for text in ("birch", "bl-hv", "192.168.70.", "new-"):
+        assert text not in plan_json.dumps(plan).casefold()
+
+
+@both_ways
+def test_title_and_addresses_follow_the_next_clients_answers(web, standard, start):
+    row = start(web, standard).row
+
+    open_step(web, row, "project").apply(client="Globex")
+    open_step(web, row, "addresses").apply(subnet="10.44.0.0/24")
+
+    plan = PlanRow.objects.get(pk=row.pk).document
+    assert plan.title == "Hyper-V cluster for Globex"
+    assert plan.networks[0].gateway == "10.44.0.1"
+    assert [node.interfaces[0].address for node in plan.nodes] == ["10.44.0.11", "10.44.0.12"]
+
+
+@both_ways
+def test_requested_vms_come_along_without_the_clients_name(web, standard, start):
+    plan = start(web, standard, with_vms="on").row.document
+
+    assert [(vm.name, vm.count) for vm in plan.vms] == [("NEW-Practice", 16), ("NEW-DMS", 3)]
+    assert {nic.vlan for vm in plan.vms for nic in vm.nics} == {0}
+
+
+def test_copy_keeps_a_title_that_was_typed_for_it(web, standard):
+    form = visit(web, reverse("plan-duplicate", args=[standard.code]), whom="other")
+    assert not form.tree.xpath("//input[@name='title']/@value")
+
+    plan = copy_of(web, standard, title="Branch office").row.document
+
+    assert (plan.title, plan.client.name) == ("Branch office", "Globex")
+    assert not is_assumed(plan, "title")
+
+
+@both_ways
+@pytest.mark.parametrize("name", ["running-2node-2022", "kept-host-2025"])
+@pytest.mark.sampled(2)
+def test_no_mark_reaches_the_pages_history_or_files_of_a_copy(web, team, alice, name, start):
+    source = create_project(team=team, plan=marked(example(name)), by=alice)
+
+    row = start(web, source).row
+
+    assert not row.is_today
+    for route in (*PAGES, *FILES):
+        response = web.get(reverse(route, args=[row.code]), follow=True)
+        assert response.status_code == 200
+        assert lines_with_mark(text_of(response)) == [], route
+    assert MARK not in str(LibraryEntry.objects.values("content"))
+
+
+def test_template_keeps_own_steps_only_on_request(web, team, alice):
+    plan = quick_start(STANDARD)
+    step = OwnStep(name="own-1", title="Install the agent", text="Ask Birch for a key.")
+    plan = replace(plan, work=replace(plan.work, steps=(step,)))
+    row = create_plan(team=team, plan=plan, by=alice)
+
+    assert from_template(web, row).row.document.work.steps == ()
+    LibraryEntry.objects.all().delete()
+    (kept,) = from_template(web, row, keeps_steps="on").row.document.work.steps
+    assert kept == replace(step, text="Ask NEW for a key.")
+
+
+def test_template_of_an_earlier_release_keeps_its_values_and_gains_suggestions(web, team, alice):
+    former = replace(for_other_clients(quick_start(STANDARD), "Birch Legal"), title="Small office")
+    entry = library.store_template(team=team, kind="plan", name="Ours", part=former, by=alice)
+
+    plan = use(web, entry).row.document
+
+    assert plan.title == "Hyper-V cluster"
+    assert [node.name for node in plan.nodes] == ["BL-HV1", "BL-HV2"]
+    assert [(vm.name, vm.count) for vm in plan.vms] == [("NEW-Practice", 16), ("NEW-DMS", 3)]
+    assert [network.vlan for network in plan.networks] == [each.vlan for each in former.networks]
+    assert not is_assumed(plan, "networks", "LAN", "vlan")
+    assert answers_of(plan).domain_controllers == "inside"
+    assert all(interface.address for node in plan.nodes for interface in node.interfaces)
+
+
+def test_copy_and_template_are_beside_each_other_under_more(web, standard):
+    overview = visit(web, standard.get_absolute_url())
+
+    assert "Copy for another client Save as template" in " ".join(
+        overview.texts("//*[@id='more-actions']/li")
+    )
+    page = overview.follow("Save as template")
+    assert page.tree.xpath("//select[@name='what']")[0].value == "plan"
