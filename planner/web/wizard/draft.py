@@ -91,6 +91,11 @@ class Draft:
             former_texts[field] = form.initial_texts[field]
         return Draft(self.steps, plan, former_texts, self.before.others).plan
 
+    def repeated_on(self, plan: Plan) -> Plan | None:
+        """Return another plan with the same text typed into each edited field."""
+        texts = {name: form.data[name] for form, name in self.changed_fields}
+        return Draft(self.steps, plan, texts).plan
+
     @cached_property
     def _result(self) -> tuple[Answers | None, Plan | None]:
         """Validate the forms and design the plan, once. This also adds the errors to the forms."""

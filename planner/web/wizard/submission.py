@@ -44,6 +44,8 @@ def destination(request: PageRequest, row: PlanRow, steps: Sequence[Step]) -> st
     """Return the page that the selected button leads to, which is the next step by default."""
     code = row.code
     plan_url = row.get_absolute_url()
+    if "as_change" in request.POST:  # The change has other steps than the built plan.
+        return plan_url + LAST.path
     if "apply_fix" in request.POST:
         if len(steps) == 1:
             return plan_url + steps[0].path

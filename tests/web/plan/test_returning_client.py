@@ -1,0 +1,236 @@
+"""Tests planning a change to a cluster that an earlier project put into operation."""
+
+from dataclasses import replace
+
+import pytest
+from django.urls import reverse
+from django.utils import timezone
+
+from planner.models import Guest, Plan as PlanRow, Project
+from planner.offers.purchases import purchases
+from planner.schema import Client
+from planner.services.clients.client_choice import ClientChange
+from planner.services.clients.clients import client_named
+from planner.services.clients.retention import erase_client
+from planner.services.offers.first_offer import create_first_offer
+from planner.services.offers.storing import current_offer, read_offer
+from planner.services.plans.recycle_bin import move_to_recycle_bin
+from planner.services.plans.saving import create_plan
+from planner.services.plans.today import become_today
+from planner.sizing import quick_start
+from tests.support.kept_hosts import one_kept_host
+from tests.support.projects import a_project, accept, current_status, release, reloaded, save
+from tests.support.purchases import ordered
+from tests.web.wizard.pages import Page, browser_of, open_step, visit
+
+pytestmark = pytest.mark.django_db
+
+ELM = {
+    "client": "Elm Clinic",
+    "nodes": 2,
+    "server": "2 x 16 cores, 256 GB",
+    "vms": "App: 12 x 2/8/100",
+}
+
+
+def put_into_operation(row):
+    """Store only a date, which is all that version 1.7.0 did."""
+    Project.objects.filter(pk=row.project_id).update(in_operation_at=timezone.now())
+    return reloaded(row)
+
+
+def sold(team, by, plan):
+    row = create_plan(team=team, plan=plan, by=by)
+    create_first_offer(row=row, by=by)
+    accept(release(reloaded(row), by), by, "A")
+    return put_into_operation(row)
+
+
+def new_cluster(team, by):
+    return sold(team, by, quick_start(ELM))
+
+
+def option_b(team, by):
+    options = a_project(team, by)
+    accept(release(options["A"], by), by, "B")
+    return put_into_operation(options["B"])
+
+
+def vmware_migration(team, by):
+    return sold(team, by, quick_start(ELM | {"scenario": "vmware_migration"}))
+
+
+def kept_host(team, by):
+    return sold(team, by, one_kept_host(client="Elm Clinic"))
+
+
+def second_cluster(team, by):
+    first, second = (create_plan(team=team, plan=quick_start(ELM), by=by) for _ in range(2))
+    first.project.add_plan(first, cluster="Production")
+    first.project.add_plan(second, cluster="DMZ")
+    return put_into_operation(second)
+
+
+@pytest.fixture
+def built(team, alice):
+    return new_cluster(team, alice)
+
+
+def add_node(web, row):
+    """Raise the last quantity on the Nodes step by one, and return the next page."""
+    page = open_step(web, row, "nodes")
+    if page.values.get("servers") == "sized":
+        return page.submit(nodes=len(reloaded(row).document.nodes) + 1)
+    *_, name = (name for name, text in page.values.items() if name.endswith("_count") and text)
+    return page.submit(**{name: int(page.values[name]) + 1})
+
+
+def press(page, text):
+    """Submit the form of a button on the Overview page."""
+    (form,) = page.tree.xpath("//form[.//button[normalize-space()=$text]]", text=text)
+    return Page(page.client, page.client.post(form.action, dict(form.form_values()), follow=True))
+
+
+def overview(web, row):
+    return visit(web, row.get_absolute_url())
+
+
+def hardware(plan):
+    return {item: count for item, count in ordered(plan).items() if "cable" not in item.lower()}
+
+
+@pytest.mark.parametrize(
+    "job", [new_cluster, option_b, vmware_migration, kept_host, second_cluster]
+)
+def test_one_more_node_orders_only_that_server_and_leaves_the_built_plan(web, team, alice, job):
+    built = job(team, alice)
+    plan, status, offer = built.document, current_status(built), current_offer(built)
+
+    review = add_node(web, built)
+    option = review.submit("Plan as a change").row
+
+    change = option.document
+    assert len(change.nodes) == len(change.baseline.nodes) + 1 == len(plan.nodes) + 1
+    assert hardware(change).keys() - {"Drive"} == {"Server", "Licenses"}
+    assert hardware(change)["Server"] == 1
+    assert hardware(change).get("Drive", 0) == sum(each.count for each in plan.nodes[-1].drives)
+    assert change.nodes[-1].memory_gib == plan.nodes[-1].memory_gib
+    assert change.storage.volumes == plan.storage.volumes
+    assert not change.is_migration
+    added = review.texts("//h2[.='Added to the order']/../p")
+    assert len(added) == len(purchases(change))
+    lines = read_offer(create_first_offer(row=option, by=alice)).prices
+    assert [line.quantity for line in lines if line.piece.kind == "server"] == [{"A": 1}]
+    assert {line.piece.kind for line in lines}.isdisjoint({"array", "switch"})
+    assert (reloaded(built).document, current_status(built)) == (plan, status)
+    assert current_offer(reloaded(built)) == offer
+    assert not offer or current_offer(reloaded(built)).version == offer.version
+
+
+def test_correction_saves_in_the_built_plan_and_starts_no_project(web, built):
+    add_node(web, built).submit("Correct the built plan")
+
+    assert len(reloaded(built).document.nodes) == 3
+    assert Project.objects.count() == 1
+
+
+def test_plan_a_change_starts_from_confirmed_hardware(web, built):
+    option = press(overview(web, built), "Plan a change").row
+
+    today = option.project.first_plan
+    assert (today.is_today, today.client_name, option.letter) == (True, "Elm Clinic", "A")
+    assert ordered(option.document) == {}
+    assumed_parts = {each.field.split("/")[0] for each in today.document.assumed}
+    assert assumed_parts.isdisjoint({"nodes", "storage", "switches"})
+    assert today.verdict == built.verdict == "supported"
+
+
+def test_cluster_that_is_not_in_operation_offers_no_change(web, built):
+    Project.objects.update(in_operation_at=None)
+
+    web.post(reverse("plan-change", args=[built.code]))
+
+    assert "Plan a change" not in overview(web, built).text
+    assert "Plan as a change" not in add_node(web, built).text
+    assert Project.objects.count() == 1
+
+
+def test_projects_link_to_each_other_and_tables_say_where_corrections_belong(web, built):
+    today = press(overview(web, built), "Plan a change").row.project.first_plan
+
+    for path in ("", "servers/", "wizard/nodes/"):
+        page = visit(web, built.get_absolute_url() + path)
+        assert page.follow("Open the later project").row == today
+    assert overview(web, today).follow("earlier project").row == built
+
+
+def test_second_change_starts_from_the_result_of_the_first(web, alice, built):
+    first = add_node(web, built).submit("Plan as a change").row
+    today = become_today(row=first, version=first.version, by=alice)
+
+    second = press(overview(web, today), "Plan a change").row
+    assert len(second.document.baseline.nodes) == 3
+    add_node(web, second).submit()
+    become_today(row=reloaded(second), version=reloaded(second).version, by=alice)
+    third = Page(web, web.post(reverse("plan-change", args=[built.code]), follow=True)).row
+
+    assert len(third.document.baseline.nodes) == 4
+    assert len({row.project_id for row in (built, first, second, third)}) == 4
+    assert overview(web, built).follow("Open the later project").row == third.project.first_plan
+
+
+def test_edit_that_the_cluster_already_has_is_not_offered_as_a_change(web, alice, built):
+    first = add_node(web, built).submit("Plan as a change").row
+    become_today(row=first, version=first.version, by=alice)
+
+    review = add_node(web, built)
+
+    assert review.texts("//*[contains(@class, 'step-nav')]/button")[0] == "Correct the built plan"
+
+
+def test_renamed_client_keeps_the_link_but_another_client_loses_it(web, alice, built):
+    press(overview(web, built), "Plan a change")
+
+    for name, choice, is_linked in (
+        ("Elm Health", ClientChange.RENAME, True),
+        ("Globex", ClientChange.DIFFERENT, False),
+    ):
+        save(
+            built,
+            alice,
+            lambda plan, name=name: replace(plan, client=Client(name=name)),
+            client_change=choice,
+        )
+        assert ("later project" in overview(web, built).text) == is_linked
+
+
+def test_deleted_later_project_is_replaced(web, alice, built):
+    first = press(overview(web, built), "Plan a change").row
+    move_to_recycle_bin(row=first.project.first_plan, by=alice)
+
+    second = press(overview(web, built), "Plan a change").row
+
+    assert second.project_id != first.project_id
+
+
+def test_guest_can_start_no_change_and_learns_nothing_about_the_later_project(web, built, mallory):
+    Guest.objects.create(plan=built, user=mallory, role="editor")
+    guest = browser_of(mallory)
+    today = press(overview(web, built), "Plan a change").row.project.first_plan
+
+    pages = [visit(guest, built.get_absolute_url() + path) for path in ("", "history/", "servers/")]
+    review = add_node(guest, built)
+    guest.post(review.form.action, review.values | {"as_change": ""})
+
+    for page in (*pages, review, visit(guest, reverse("plans"))):
+        assert str(today.code) not in page.response.text
+        assert "later project" not in page.text
+        assert "a change" not in page.text
+    assert today.project.plans.count() == 2
+
+
+def test_erasing_the_client_covers_both_projects(web, team, alice, built):
+    press(overview(web, built), "Plan a change")
+
+    assert erase_client(team=team, client=client_named("Elm Clinic"), by=alice) == 2
+    assert not PlanRow.objects.exists()
