@@ -15,7 +15,8 @@ from django.utils.choices import flatten_choices
 
 from planner.change_plan.new_cluster.fixed_waves import is_regrouped
 from planner.core.plan import Plan
-from planner.services.plans.revisions import last_change, plan_as_of
+from planner.services.plans.conflict_sources import only_author, saves_of_section
+from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.work_history import WORK_SECTION, work_map_since
 from planner.web.http import PageRequest
 from planner.web.own_work import SAVE_AGAIN, WorkForm
@@ -113,7 +114,7 @@ def _merged_form(data: QueryDict, seen: SeenRevision, build: FormFactory[Form_co
             f"{loss} Nothing was saved. Select where your entry belongs, and save again."
         )
     if conflicts:
-        author = last_change(seen.opened.row, {WORK_SECTION}, seen.version).author
+        author = only_author(saves_of_section(seen.opened.row, WORK_SECTION, seen.version))
         opening = f"{author or 'Someone else'} changed this while you were editing."
         is_deletion = "delete" in data and form.delete_label
         advice = f"Select {form.delete_label} again to go ahead." if is_deletion else SAVE_AGAIN

@@ -4,7 +4,7 @@ This is a three-way merge of form fields. A field that the user changed keeps th
 every other field takes its text from the newer plan.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from planner.core.formatting import and_list
@@ -25,11 +25,13 @@ class Rebased(NamedTuple):
     conflicts: list[str]
     lost: list[str]
 
-    def message(self, author: str) -> str:
-        """Return what the user must know before saving, or "" if the changes do not overlap."""
-        phrases = self.conflicts + self.lost
-        if not phrases:
-            return ""
+    @property
+    def phrases(self) -> list[str]:
+        return self.conflicts + self.lost
+
+    def message(self, authors: Iterable[str]) -> str:
+        """Return what the user must know before saving, if the changes overlap."""
+        who = and_list(list(dict.fromkeys(authors)) or ["someone"])
         if self.lost:
             advice = (
                 "Answers for what is no longer in the plan cannot be saved. Check the answers "
@@ -37,8 +39,8 @@ class Rebased(NamedTuple):
             )
         else:
             advice = "Your answers are still below. Submit them again to use them instead."
-        listing = and_list(phrases)
-        return f"While you were editing, {author} changed the same answers: {listing}. {advice}"
+        listing = and_list(self.phrases)
+        return f"While you were editing, {who} changed the same answers: {listing}. {advice}"
 
 
 def rebase(steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan) -> Rebased:

@@ -16,6 +16,7 @@ from planner.designer.running_cluster import is_description
 from planner.services.clients.client_choice import ClientQuestionError
 from planner.services.offers.options import letter_to_add
 from planner.services.offers.storing import current_offer
+from planner.services.plans.conflict_sources import conflict_sources
 from planner.services.plans.designing import is_committed, other_clusters
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import ClosedOptionError
@@ -62,7 +63,7 @@ def _handle_steps(request: PageRequest, opened: OpenedPlan, steps: Sequence[Step
     context: dict[str, Any] = {"outdated": outdated}
     if draft.steps != steps:  # An outdated form had answers that now belong to other steps.
         context["action"] = reverse("plan-wizard-all", args=[opened.row.code])
-    if conflict and not request.htmx:
+    if conflict:
         draft.general_errors.append(conflict)
     elif draft.plan and draft.answers and wants_to_save(request) and not outdated:
         fix = read_fix(request, draft, opened.terms)
@@ -104,8 +105,17 @@ def _read_draft(
         sent = outdated.sent
     if version != row.version:
         rebased = rebase(steps, sent, shown_plan, base)
+        if rebased.phrases and not request.htmx:
+            sources = conflict_sources(
+                row,
+                version,
+                rebased.phrases,
+                lambda theirs: rebase(steps, sent, shown_plan, base_for(theirs)).phrases,
+            )
+            conflict = rebased.message(
+                str(source.author or "a former member") for source in sources
+            )
         sent = rebased.sent
-        conflict = rebased.message(str(row.changed_by or "someone"))
     return Draft(steps, base, sent, others, keeps_hardware=keeps_hardware), conflict, outdated
 
 
