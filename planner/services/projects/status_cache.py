@@ -25,6 +25,10 @@ def status_of(project: Project) -> ProjectStatus:
     return status
 
 
+def is_closed(project: Project) -> bool:
+    return project.closed_at is not None and status_of(project).closed_at is not None
+
+
 def refresh_statuses(projects: Iterable[Project]) -> None:
     """Recompute and store the status of those projects whose cached status has expired."""
     today = timezone.localdate()

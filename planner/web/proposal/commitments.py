@@ -14,6 +14,7 @@ from planner.offers.prices import has_low_night_rate
 from planner.offers.schema import Offer
 from planner.offers.scope import vm_work
 from planner.services.offers.drafts import Draft
+from planner.services.teams.members import has_left
 from planner.sizing.vms import lacks_disk_size
 from planner.web.proposal.obstacles import Hurdle
 from planner.web.proposal.own_words import PARAGRAPH
@@ -95,6 +96,14 @@ def missing_disk_sizes(draft: Draft) -> Iterator[Hurdle]:
 def lacks_company_name(offer: Offer, row: PlanRow) -> bool:
     """Return whether the proposal would name a personal team as its sender."""
     return not offer.provider.name and row.team.personal
+
+
+def former_contacts(draft: Draft, row: PlanRow) -> Iterator[Hurdle]:
+    for contact in draft.prepared.proposal.offer.provider.contacts:
+        if contact.email and has_left(row.team, contact.email):
+            text = f"{contact.name} is named as your contact, but is no longer in the team."
+            url = reverse("plan-proposal-edit-cover", args=[row.code], fragment="id_company")
+            yield Hurdle(text, url, "Edit contacts")
 
 
 def missing_company(draft: Draft, row: PlanRow) -> Iterator[Hurdle]:

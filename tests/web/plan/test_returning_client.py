@@ -21,7 +21,7 @@ from planner.sizing import quick_start
 from tests.support.kept_hosts import one_kept_host
 from tests.support.projects import a_project, accept, current_status, release, reloaded, save
 from tests.support.purchases import ordered
-from tests.web.wizard.pages import Page, browser_of, open_step, visit
+from tests.web.wizard.pages import Page, browser_of, open_step, press, visit
 
 pytestmark = pytest.mark.django_db
 
@@ -83,12 +83,6 @@ def add_node(web, row):
         return page.submit(nodes=len(reloaded(row).document.nodes) + 1)
     *_, name = (name for name, text in page.values.items() if name.endswith("_count") and text)
     return page.submit(**{name: int(page.values[name]) + 1})
-
-
-def press(page, text):
-    """Submit the form of a button on the Overview page."""
-    (form,) = page.tree.xpath("//form[.//button[normalize-space()=$text]]", text=text)
-    return Page(page.client, page.client.post(form.action, dict(form.form_values()), follow=True))
 
 
 def overview(web, row):

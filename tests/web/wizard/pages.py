@@ -171,6 +171,16 @@ def open_step(client, row, step="", **query):
     return visit(client, reverse(name, args=[row.code, *args]), **query)
 
 
+def press(page, text):
+    """Select a button that has a form of its own, and return the next page."""
+    (button, *_) = (each for each in page.tree.iter("button") if text_of(each).startswith(text))
+    form = next(button.iterancestors("form"))
+    data = dict(form.form_values())
+    if button.get("name"):
+        data[button.get("name")] = button.get("value", "")
+    return Page(page.client, page.client.post(form.action, data, follow=True))
+
+
 def browser_of(user):
     """Return a client with its own session, for a second person."""
     client = Client()

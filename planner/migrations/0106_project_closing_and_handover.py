@@ -1,0 +1,40 @@
+import django.db.models.deletion
+from django.conf import settings
+from django.db import migrations, models
+
+
+def expire_statuses(apps, schema_editor):
+    """Have the status of each project recomputed whose build has begun, as it now says so."""
+    projects = apps.get_model("planner", "Project").objects.using(schema_editor.connection.alias)
+    projects.filter(plans__step_records__isnull=False).update(waiting_on=None)
+
+
+class Migration(migrations.Migration):
+    dependencies = [
+        ("planner", "0105_plan_unvisited_steps"),
+    ]
+
+    operations = [
+        migrations.AddField(
+            model_name="project",
+            name="closed_at",
+            field=models.DateTimeField(blank=True, null=True),
+        ),
+        migrations.AddField(
+            model_name="project",
+            name="handed_over_at",
+            field=models.DateTimeField(blank=True, null=True),
+        ),
+        migrations.AddField(
+            model_name="project",
+            name="handed_over_by",
+            field=models.ForeignKey(
+                blank=True,
+                null=True,
+                on_delete=django.db.models.deletion.SET_NULL,
+                related_name="+",
+                to=settings.AUTH_USER_MODEL,
+            ),
+        ),
+        migrations.RunPython(expire_statuses, migrations.RunPython.noop),
+    ]
