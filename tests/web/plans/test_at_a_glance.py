@@ -1,0 +1,102 @@
+"""Tests what a row on the Plans page starts with, and the order of the Share page."""
+
+from dataclasses import replace
+
+import pytest
+from django.urls import reverse
+
+from planner.models import Guest
+from planner.services import sharing
+from planner.services.offers.first_offer import create_first_offer
+from planner.services.plans.today import create_project
+from planner.services.projects.stages import enter_stage
+from planner.sizing import quick_start
+from tests.support.projects import a_running_project, accept, release, reloaded, with_node
+from tests.web.wizard.pages import Page, visit
+
+pytestmark = pytest.mark.django_db
+
+
+def row_texts(web):
+    page = visit(web, reverse("plans"))
+    return page.texts("//tbody//th[@scope='row']/*")
+
+
+@pytest.mark.parametrize(
+    ("answers", "expected"),
+    [
+        ({"client": "Elm"}, ["Elm", "New cluster: 2 nodes, iSCSI"]),
+        ({}, ["Hyper-V cluster", "New cluster: 2 nodes, iSCSI"]),
+        (
+            {"client": "Elm", "scenario": "vmware_migration"},
+            ["Elm", "Migration from VMware: 2 nodes, iSCSI"],
+        ),
+        (
+            {"client": "Elm", "scenario": "existing_cluster"},
+            ["Elm", "Running cluster: 2 nodes, iSCSI"],
+        ),
+    ],
+)
+def test_row_starts_with_the_client_and_names_the_job(web, team, alice, answers, expected):
+    create_project(team=team, plan=quick_start({"nodes": 2, **answers}), by=alice)
+
+    assert row_texts(web) == expected
+
+
+def test_row_of_a_change_says_so(web, team, alice):
+    a_running_project(team, alice, with_node("HD-HV2", memory_gib=512))
+
+    assert row_texts(web)[-1].startswith("Change to a running cluster: ")
+
+
+def test_typed_title_shows_and_an_ordered_job_names_no_proposal_stage(web, team, alice):
+    plan = quick_start(
+        {"client": "Elm", "certification": "server certified, NIC certified, array certified"}
+    )
+    row = create_project(team=team, plan=replace(plan, title="Harbor"), by=alice)
+    create_first_offer(row=row, by=alice)
+    released = release(reloaded(row), alice)
+    assert row_texts(web)[:2] == ["Elm", "Harbor"]
+    assert "Proposal stage" in visit(web, reverse("plans")).text
+
+    accept(released, alice, "A")
+    enter_stage(row=row, stage="ordered", by=alice)
+
+    assert "Proposal stage" not in visit(web, reverse("plans")).text
+
+
+@pytest.fixture
+def row(team, alice):
+    return create_project(team=team, plan=quick_start({"client": "Elm"}), by=alice)
+
+
+def folded(page):
+    """Return the names of the fields that are hidden until the user opens their section."""
+    return set(page.tree.xpath("//details[not(@open)]//*[self::input or self::select]/@name"))
+
+
+def test_share_starts_with_everybody_who_has_access_now(web, row, alice, bob, mallory):
+    Guest.objects.create(plan=row, user=mallory, role="viewer")
+    sharing.create_link(row=row, by=alice, label="Jane", days=3)
+    revoked, _ = sharing.create_link(row=row, by=alice, label="Hank", days=3)
+    sharing.revoke_link(link=revoked, by=alice)
+
+    page = visit(web, reverse("plan-access", args=[row.code]))
+
+    first_card = "(//*[@class='form-card'])[1]"
+    names = page.texts(
+        f"{first_card}//*[self::th[@scope='row'] or self::b][not(ancestor::details)]"
+    )
+    assert sorted(names) == ["Alice", "Bob", "Jane", "Mallory"]
+    assert page.texts("//details//th[@scope='row']") == ["Hank"]
+    assert folded(page) >= {"shown", "days", "password", "email"}
+    assert folded(page).isdisjoint({"label", "shows"})
+
+
+def test_share_opens_the_sections_that_have_errors_or_a_preselected_version(web, row):
+    url = reverse("plan-access", args=[row.code])
+    link = {"label": "Jane", "shows": "all", "shown": "newest", "days": "0"}
+
+    assert "days" not in folded(Page(web, web.post(f"{url}links/", link)))
+    assert "email" not in folded(Page(web, web.post(url, {"email": "x", "role": "viewer"})))
+    assert "shown" not in folded(visit(web, url, shown="1"))
