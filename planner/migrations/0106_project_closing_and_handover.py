@@ -4,9 +4,9 @@ from django.db import migrations, models
 
 
 def expire_statuses(apps, schema_editor):
-    """Have the status of each project recomputed whose build has begun, as it now says so."""
+    """Have each status recomputed, because it now covers declines and the start of a build."""
     projects = apps.get_model("planner", "Project").objects.using(schema_editor.connection.alias)
-    projects.filter(plans__step_records__isnull=False).update(waiting_on=None)
+    projects.update(waiting_on=None)
 
 
 class Migration(migrations.Migration):

@@ -6,10 +6,10 @@ import pytest
 from django.urls import reverse
 
 from planner.documents.build_progress import all_tasks
-from planner.schema import OwnStep, OwnWork, StepNote
+from planner.schema import Client, OwnStep, OwnWork, StepNote
 from planner.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from planner.services.plans.saving import create_plan
-from planner.web.teams.library_forms import TemplateForm
+from planner.web.plans.templates import TemplateForm
 from tests.support.builders import example
 from tests.support.progress import open_progress
 from tests.support.stored import now
@@ -115,10 +115,11 @@ def test_entries_without_their_step_are_listed_until_moved_or_deleted(web, store
 
 
 @pytest.mark.parametrize("keeps_steps", [True, False])
-def test_template_keeps_own_steps_on_request_but_never_notes(keeps_steps):
+def test_template_keeps_own_steps_on_request_but_never_notes(team, alice, keeps_steps):
     work = OwnWork(steps=(replace(AGENT, text="Call Fabrikam."),), step_notes=(NOTE,))
     values = {"what": "plan", "name": "Standard", "keeps_steps": keeps_steps}
-    form = TemplateForm(values, plan=replace(PLAN, work=work), client_names=["Fabrikam"])
+    plan = replace(PLAN, work=work, client=Client(name="Fabrikam"))
+    form = TemplateForm(values, row=create_plan(team=team, plan=plan, by=alice))
     assert form.is_valid()
 
     _, template = form.piece()

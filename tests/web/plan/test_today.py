@@ -12,6 +12,7 @@ from planner.models import Plan as PlanRow
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import plan_change
+from planner.web.plan.next_step.delivery import CHANGE
 from tests.support.faults import WITNESS, cluster_with
 from tests.support.pages import form_data
 from tests.support.projects import (
@@ -96,7 +97,7 @@ def test_accepted_repair_has_nothing_to_order(web, team, alice):
 
     overview = web.get(url("plan", option)).context
 
-    assert overview["next"].builds_cluster
+    assert overview["next"].title == CHANGE
     assert overview["mark"] is None
     assert overview["next"].title in web.get("/plans/").text
     assert "order list" not in web.get(url("plan-proposal", option)).text

@@ -46,7 +46,7 @@ def test_row_starts_with_the_client_and_names_the_job(web, team, alice, answers,
 def test_row_of_a_change_says_so(web, team, alice):
     a_running_project(team, alice, with_node("HD-HV2", memory_gib=512))
 
-    assert row_texts(web)[-1].startswith("Change to a running cluster: ")
+    assert row_texts(web) == ["Harbor Dental", "Change: 2 nodes, iSCSI"]
 
 
 def test_typed_title_shows_and_an_ordered_job_names_no_proposal_stage(web, team, alice):

@@ -10,7 +10,7 @@ from planner.core.assumptions import is_assumed
 from planner.core.plan_templates import for_other_clients
 from planner.designer.answering import answers_of
 from planner.models import LibraryEntry, Plan as PlanRow
-from planner.schema import OwnStep
+from planner.schema import OwnStep, OwnWork
 from planner.services import library
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project
@@ -129,16 +129,12 @@ def test_no_mark_reaches_the_pages_history_or_files_of_a_copy(web, team, alice, 
     assert MARK not in str(LibraryEntry.objects.values("content"))
 
 
-def test_template_keeps_own_steps_only_on_request(web, team, alice):
+def test_new_plan_gets_the_own_steps_of_its_template(web, team, alice):
     plan = quick_start(STANDARD)
-    step = OwnStep(name="own-1", title="Install the agent", text="Ask Birch for a key.")
-    plan = replace(plan, work=replace(plan.work, steps=(step,)))
-    row = create_plan(team=team, plan=plan, by=alice)
+    steps = (OwnStep(name="own-1", title="Install the agent"),)
+    row = create_plan(team=team, plan=replace(plan, work=OwnWork(steps=steps)), by=alice)
 
-    assert from_template(web, row).row.document.work.steps == ()
-    LibraryEntry.objects.all().delete()
-    (kept,) = from_template(web, row, keeps_steps="on").row.document.work.steps
-    assert kept == replace(step, text="Ask NEW for a key.")
+    assert from_template(web, row, keeps_steps="on").row.document.work.steps == steps
 
 
 def test_template_of_an_earlier_release_keeps_its_values_and_gains_suggestions(web, team, alice):
