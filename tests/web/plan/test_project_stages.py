@@ -203,7 +203,7 @@ def test_plan_without_proposal_advances_from_draft_to_handover(web, complete, al
 
     first, second = step_progress(snapshot(complete), ())[0].tasks[:2]
     mark_tasks_complete(row=complete, done=[(first, ONCE)], by=alice)
-    assert state(web, complete) == build
+    assert state(web, complete) == ("Action required", "Ordered", "Finish the build and hand over")
     step = web.get(reverse("plan", args=[complete.code])).context["next"]
     assert step.text.endswith(f" steps completed. Next step: {second.number} {second.title}.")
     assert step.text.startswith("1 of ")
@@ -238,7 +238,7 @@ def test_project_status_changes_to_your_turn_when_offer_expires_or_is_declined(
 
     client.post(f"/s/{token}/", {"reply": "declined", "text": "Too dear", **KAREN})
     change = "Revise and resend the build plan"
-    assert state(web, complete) == ("Action required", "Sent", change)
+    assert state(web, complete) == ("Action required", "Declined", change)
     assert "Too dear" in web.get(reverse("plan", args=[complete.code])).text
 
 

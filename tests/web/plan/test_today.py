@@ -46,7 +46,7 @@ def outdated(project, alice):
 
 def test_lists_do_not_count_today_as_option(web, project):
     today, option = project
-    assert "Today and 1 option" in web.get(reverse("plans")).text
+    assert "Change: 2 nodes, iSCSI<" in web.get(reverse("plans")).text
     overview = web.get(url("plan", today))
     assert [each.row for each in overview.context["options"]] == [option]
     assert str(option.code) in overview.context["next"].url

@@ -247,7 +247,7 @@ def test_query_count_does_not_grow_with_what_is_waiting(
         return web.get(reverse("plans"))  # caches the values that the list shows
 
     add_project()
-    with django_assert_max_num_queries(15) as queries:  # two for each kind of inbox item
+    with django_assert_max_num_queries(15) as queries:
         web.get(reverse("plans"))
     number = len(queries)
 

@@ -370,7 +370,7 @@ def test_plan_is_duplicated_only_after_confirmation(web, stored):
 
     assert web.get(url("plan-duplicate", row)).status_code == 200
     assert PlanRow.objects.count() == 1
-    web.post(url("plan-duplicate", row))
+    web.post(url("plan-duplicate", row), {"whom": "same"})
 
     titles = sorted(PlanRow.objects.values_list("title", flat=True))
     assert titles == [row.title, f"{row.title} (copy)"]

@@ -31,7 +31,7 @@ def publish(row, alice):
 
 def open_form(web, row, **query):
     page = web.get(reverse("plan-access", args=[row.code], query=query))
-    return html.fromstring(page.text).get_element_by_id("new-link")
+    return html.fromstring(page.text).get_element_by_id("new-link").find("form")
 
 
 def submit(web, form, **values):
