@@ -1,7 +1,7 @@
 """Replaces the names and labels in a design that could identify a client.
 
-A text is *generic* if it has only the words listed here, letters from A to D and small numbers, as
-in ``iSCSI-A`` or ``Slot 3``.
+A text is *generic* if it has only the words listed here, one letter from A to D and small numbers,
+as in ``iSCSI-A`` or ``Slot 3``.
 """
 
 import re
@@ -20,14 +20,18 @@ from planner.designer.questions.identity import with_renamed_nodes
 from planner.designer.wiring import VM_NETWORK
 from planner.sizing.node_size import FIRST_NODE
 
-WORDS = """
+_WORDS = """
     backup cache capacity card chassis cluster controller converged core csv data drives eth
-    ethernet fabric fc feed fs gi hba hdd heartbeat hv iscsi lan live lom management mgmt migration
-    network nic nvme ocp onboard pcie pdu port private quorum room route san set slot smb ssd stor
-    storage sw switch te team tor ups validation virtual vm vms vmstore volume vsw vswitch witness
+    ethernet fabric fc feed fs gi hba hdd heartbeat hv iscsi lan live livemigration lom management
+    mgmt migration network nic nvme ocp onboard pcie pdu port private quorum room route san set slot
+    smb ssd stor storage sw switch te team tor ups validation virtual vm vms vmstore vmswitch volume
+    vsw vswitch witness
 """
-GENERIC_WORD = re.compile(rf"(?:{'|'.join(WORDS.split())})+|[a-d]|[0-9]{{1,2}}", re.IGNORECASE)
-WORD = re.compile(r"[0-9]+|[^0-9 _/:-]+")
+WORDS = frozenset(_WORDS.split())
+LETTERS = ("a", "b", "c", "d")
+SMALL_NUMBER = re.compile("[0-9]{1,2}")
+MAX_NUMBERS = 3  # as in Gi1/0/48
+TOKEN = re.compile("[0-9]+|[^0-9 _/:-]+")
 
 # The first name of the series from which each list's other items are named
 FIRST_NAMES = {
@@ -77,7 +81,11 @@ POWER_FEEDS = ("switches/*/power_feeds", "nodes/*/power_feeds", "storage/arrays/
 
 
 def is_generic(text: str) -> bool:
-    return all(GENERIC_WORD.fullmatch(word) for word in WORD.findall(text))
+    others = [token for token in TOKEN.findall(text.casefold()) if token not in WORDS]
+    letters = [token for token in others if token in LETTERS]
+    numbers = [token for token in others if SMALL_NUMBER.fullmatch(token)]
+    has_other_text = len(others) > len(letters) + len(numbers)
+    return not has_other_text and len(letters) <= 1 and len(numbers) <= MAX_NUMBERS
 
 
 def with_generic_names(plan: Plan) -> Plan:

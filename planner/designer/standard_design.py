@@ -5,12 +5,18 @@ if it holds a choice, a number, a reference or a product name, or if ``generic_n
 whatever else a user typed there.
 """
 
+from collections.abc import Sequence
 from dataclasses import fields, is_dataclass, replace
 from typing import Any
 
-from planner.core.assumptions import is_assumed, without_stale_assumptions
+from planner.core.assumptions import (
+    is_assumed,
+    without_garbled_assumptions,
+    without_stale_assumptions,
+)
 from planner.core.paths import Names, map_parts, parts_at
 from planner.core.plan import Plan
+from planner.core.plan_templates import for_other_clients
 from planner.core.renaming import without_broken_references
 from planner.core.structure import is_part_list
 from planner.designer.assumptions import assume_fields, assume_values, with_reason
@@ -70,7 +76,7 @@ _KEPT_BY_CLASS = {
         continuously_available full_control""",
     "Quorum": "witness dynamic_quorum",
     "Witness": "type volume site",
-    "LiveMigration": "networks performance simultaneous",
+    "LiveMigration": "networks performance simultaneous processor_compatibility",
     "CapacityPolicy": """
         node_failures_to_tolerate host_reserve_gib vcpus_per_core_limit volume_free_percent""",
     "Operations": "updating backup_interval_days management_tool",
@@ -90,11 +96,19 @@ KEPT = {name: frozenset(field_names.split()) for name, field_names in _KEPT_BY_C
 SUGGESTED = (NODE_NAME_FIELD, "storage/volumes/*/name", "storage/volumes/*/size_gib")
 
 
-def standard_design(source: Plan, *, with_vms: bool = False) -> Plan:
-    """Return what the next client's plan starts from. Suggested values remain suggestions."""
+def standard_design(
+    source: Plan, *, with_vms: bool = False, client_names: Sequence[str | None] = ()
+) -> Plan:
+    """Return what the next client's plan starts from. Suggested values remain suggestions.
+
+    VMs keep their names, except that ``client_names`` are replaced in them.
+    """
     is_count_suggested = has_usual_count(source)
     source = _with_one_vm_network(source if with_vms else replace(source, vms=()))
     plan = without_broken_references(with_generic_names(_only_kept(source)))
+    if plan.vms:
+        vms = for_other_clients(plan, *client_names).vms
+        plan = without_broken_references(replace(plan, vms=vms))
     plan = _without_suggested_sizes(assume_fields(_with_suggestions_of(source, plan), *SUGGESTED))
     return with_reason(plan, NODE_NAME_FIELD, USUAL_NODE_COUNT) if is_count_suggested else plan
 
@@ -144,7 +158,7 @@ def _only_kept(part: Any) -> Any:
 def _with_suggestions_of(source: Plan, plan: Plan) -> Plan:
     """Mark the values that are assumed in ``source``. Items are matched by their position."""
     assumed_values = []
-    for assumption in source.assumed:
+    for assumption in without_garbled_assumptions(source).assumed:
         old_values = parts_at(source, assumption.field)
         new_values = parts_at(plan, assumption.field)  # none, if their list is not kept
         for (old_names, _), (new_names, _) in zip(old_values, new_values, strict=False):

@@ -34,7 +34,8 @@ def example(name):
 
 
 def copy_of(plan, **options):
-    copy = suggest_again(replace(standard_design(plan, **options), client=Client(name="Globex")))
+    design = standard_design(plan, client_names=[plan.client.name], **options)
+    copy = suggest_again(replace(design, client=Client(name="Globex")))
     return plan_json.loads(plan_json.dumps(copy))
 
 
@@ -66,7 +67,8 @@ def lacks_address(plan):
 
 def serious_rules(plan):
     findings = check(plan, stage="proposal").findings
-    return {finding.rule.id for finding in findings if finding.level in ("blocker", "unsupported")}
+    levels = ("blocker", "unsupported", "risk")
+    return {finding.rule.id for finding in findings if finding.level in levels}
 
 
 def assert_private(plan):
@@ -111,7 +113,10 @@ def test_generic_name_is_recognized(text):
     assert is_generic(text)
 
 
-@pytest.mark.parametrize("text", ["NW-HV1", "AB-LAN", "LAN 120", "Elm", "Süd", "10.0.0.1"])
+@pytest.mark.parametrize(
+    "text",
+    ["NW-HV1", "AB-LAN", "LAN 120", "Elm", "Süd", "10.0.0.1", "B2B-SW1", "Datacore", "10-20-30-0"],
+)
 def test_initials_places_and_large_numbers_are_not_generic(text):
     assert not is_generic(text)
 

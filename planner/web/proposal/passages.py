@@ -81,7 +81,7 @@ def _form_after_conflict(posted: QueryDict, conflict: OfferConflictError) -> Pas
     form = PassageForm(data)
     form.add_error(
         "text",
-        f"Your text was not saved, because {conflict.who or 'a former member'} has changed the "
+        f"Your text was not saved, because {conflict.who or 'someone else'} has changed the "
         "same passage. The preview shows their version. Save again to replace it.",
     )
     return form

@@ -92,9 +92,14 @@ class Draft:
         return Draft(self.steps, plan, former_texts, self.before.others).plan
 
     def repeated_on(self, plan: Plan) -> Plan | None:
-        """Return another plan with the same text typed into each edited field."""
+        """Return another plan with the same text typed into each edited field.
+
+        Return None if that plan's forms refuse an answer, or do not ask for all of them. The fields
+        are only counted, because a number of nodes may become the quantity in a table of servers.
+        """
         texts = {name: form.data[name] for form, name in self.changed_fields}
-        return Draft(self.steps, plan, texts).plan
+        repeated = Draft(self.steps, plan, texts)
+        return repeated.plan if len(repeated.changed_fields) >= len(texts) else None
 
     @cached_property
     def _result(self) -> tuple[Answers | None, Plan | None]:

@@ -6,9 +6,11 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
+from planner.documents.build_progress import step_progress
 from planner.models import Guest, Plan as PlanRow, Project
 from planner.offers.purchases import purchases
 from planner.schema import Client
+from planner.services.build_records import mark_tasks_complete
 from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.clients import client_named
 from planner.services.clients.retention import erase_client
@@ -17,6 +19,7 @@ from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.recycle_bin import move_to_recycle_bin
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import become_today
+from planner.services.projects.stages import enter_stage
 from planner.sizing import quick_start
 from tests.support.kept_hosts import one_kept_host
 from tests.support.projects import a_project, accept, current_status, release, reloaded, save
@@ -173,13 +176,38 @@ def test_second_change_starts_from_the_result_of_the_first(web, alice, built):
     assert overview(web, built).follow("Open the later project").row == third.project.first_plan
 
 
-def test_edit_that_the_cluster_already_has_is_not_offered_as_a_change(web, alice, built):
-    first = add_node(web, built).submit("Plan as a change").row
-    become_today(row=first, version=first.version, by=alice)
+def buttons(review):
+    return review.texts("//*[contains(@class, 'step-nav')]/*[contains(@class, 'btn')]")[:-1]
+
+
+def test_edit_leads_to_the_later_project_once_that_exists(web, built):
+    today = add_node(web, built).submit("Plan as a change").row.project.first_plan
 
     review = add_node(web, built)
 
-    assert review.texts("//*[contains(@class, 'step-nav')]/button")[0] == "Correct the built plan"
+    assert buttons(review) == ["Open the later project", "Correct the built plan"]
+    assert review.follow("Open the later project").row == today
+
+
+@pytest.mark.parametrize("typed", [{"server_1_product": "PowerEdge R760"}, {"owns_servers": "on"}])
+def test_edit_that_cannot_be_carried_over_whole_offers_an_empty_change(web, built, typed):
+    review = open_step(web, built, "nodes").submit(server_1_count="3", **typed)
+
+    assert buttons(review) == ["Plan a change", "Correct the built plan"]
+    assert review.form.xpath(".//@formaction") == [reverse("plan-change", args=[built.code])]
+
+
+def test_change_that_is_under_way_leads_to_today_instead_of_operation(web, alice, built):
+    option = add_node(web, built).submit("Plan as a change").row
+    today = option.project.first_plan
+    create_first_offer(row=option, by=alice)
+    accept(release(reloaded(today), alice), alice, "A")
+    enter_stage(row=reloaded(option), stage="ordered", by=alice)
+    first_step = step_progress(option.document, ())[0].tasks[0]
+    mark_tasks_complete(row=option, done=[(first_step, first_step.places[0])], by=alice)
+
+    assert "Mark as in operation" not in overview(web, option).text
+    assert "Plan a change" not in overview(web, put_into_operation(today)).text
 
 
 def test_renamed_client_keeps_the_link_but_another_client_loses_it(web, alice, built):

@@ -103,6 +103,32 @@ def test_requested_vms_come_along_without_the_clients_name(web, standard, start)
     assert {nic.vlan for vm in plan.vms for nic in vm.nics} == {0}
 
 
+@both_ways
+@pytest.mark.parametrize("term", ["Port Authority", "Memory Lane Care"])
+def test_client_whose_name_is_a_technical_term_changes_no_design(web, team, alice, start, term):
+    rows = [
+        create_plan(team=team, plan=quick_start({"client": name}), by=alice)
+        for name in (term, "Elm")
+    ]
+
+    copy = start(web, rows[0], with_vms="on").row.document
+
+    usual = copy_of(web, rows[1], with_vms="on").row.document
+    assert (copy.nodes, copy.storage, copy.vms) == (usual.nodes, usual.storage, usual.vms)
+
+
+def test_template_in_which_an_earlier_release_garbled_a_path_can_be_used(web, team, alice):
+    plan = quick_start({"client": "Port Authority"})
+    assumed = tuple(replace(each, field=each.field.replace("port", "NEW")) for each in plan.assumed)
+    former = replace(for_other_clients(plan), assumed=assumed)
+    entry = library.store_template(team=team, kind="plan", name="Ours", part=former, by=alice)
+
+    row = use(web, entry).row
+
+    assert plan_json.loads(plan_json.dumps(row.document)).nodes[0].interfaces[0].address
+    assert copy_of(web, create_plan(team=team, plan=former, by=alice)).step == "project"
+
+
 def test_copy_keeps_a_title_that_was_typed_for_it(web, standard):
     form = visit(web, reverse("plan-duplicate", args=[standard.code]), whom="other")
     assert not form.tree.xpath("//input[@name='title']/@value")

@@ -1,9 +1,13 @@
 """Tests that a conflict names whoever saved the conflicting value, and not the last to save."""
 
+from dataclasses import replace
+
 import pytest
 
 from planner.core.paths import with_value
 from planner.models import Membership
+from planner.services.offers.first_offer import create_first_offer
+from planner.services.offers.storing import OfferConflictError, read_offer, save_offer
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.saving import create_plan, save_plan
 from planner.sizing import quick_start
@@ -45,3 +49,24 @@ def test_table_names_the_only_author_of_its_conflicts(row, alice, bob, mallory, 
         save_plan(row=row, plan=mine, version=1, by=alice)
 
     assert error.value.by == (bob if is_named else None)
+
+
+def test_proposal_names_nobody_if_several_people_changed_the_part(row, alice, bob, mallory):
+    stored = create_first_offer(row=row, by=alice)
+    offer = read_offer(stored)
+
+    def save_price(by, index, cents, base, version):
+        prices = list(base.prices)
+        prices[index] = replace(prices[index], unit_price_cents=cents)
+        edited = replace(base, prices=tuple(prices))
+        return save_offer(stored=stored, offer=edited, version=version, by=by).offer
+
+    def author_of_conflict():
+        with pytest.raises(OfferConflictError) as error:
+            save_price(alice, 0, 300, offer, 1)
+        return error.value.who
+
+    bobs = save_price(bob, 0, 100, offer, 1)
+    assert author_of_conflict() == bob
+    save_price(mallory, 1, 200, bobs, 2)
+    assert author_of_conflict() is None
