@@ -4,6 +4,8 @@ A plan points to the Today of the next project (``Plan.next_today``). Only membe
 follow such a link, and it ends when either plan is deleted, moved or given to another client.
 """
 
+from collections.abc import Iterable
+
 from django.db.models import F, Q
 
 from planner.models import Plan as PlanRow, Team, User
@@ -30,6 +32,14 @@ def earlier_plan(row: PlanRow, user: User) -> PlanRow | None:
     """Return the plan that the project of ``row`` continues, or None."""
     today = row.project.first_plan
     return _linked_plans(user).filter(next_today=today).first() if today.is_today else None
+
+
+def continued_projects(rows: Iterable[PlanRow], user: User) -> set[int]:
+    """Return the IDs of the projects of ``rows`` that a later project continues."""
+    linked = {row.project_id for row in rows if row.next_today_id}
+    if not linked:
+        return set()
+    return set(_linked_plans(user).filter(project__in=linked).values_list("project", flat=True))
 
 
 def _linked_plans(user: User) -> PlanQuerySet:

@@ -18,7 +18,7 @@ from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 def close(request: PageRequest, code: UUID) -> HttpResponse:
     row = open_plan(request, code, for_team=True).row
     set_closed(row=row, is_closed=True, by=request.user)
-    messages.success(request, "The project is now listed under “No action required”.")
+    messages.success(request, "The project was closed.")
     return redirect(row.chosen_option)
 
 

@@ -99,7 +99,7 @@ def revoke(request: PageRequest, code: UUID, link: int) -> HttpResponse:
     link_row = _get_link_to_manage(request, code, link)
     sharing.revoke_link(link=link_row, by=request.user)
     messages.success(request, f"Link \u201c{link_row}\u201d revoked.")
-    return redirect("plan-access", code)
+    return redirect("plan" if request.POST.get("back") == "overview" else "plan-access", code)
 
 
 @plan_page

@@ -127,7 +127,7 @@ def test_closing_keeps_the_clients_link_and_offers_to_revoke_it(web, client, row
 
     assert page.texts("//*[@id='open-links']//li//a") == ["Elm Clinic"]
     assert browser_of(alice).get(url).status_code == 200
-    press(page, "Revoke link")
+    assert press(page, "Revoke link").path == row.get_absolute_url()
     assert browser_of(alice).get(url).status_code == 404
     assert not overview(web, row).texts("//*[@id='open-links']")
     assert listed(web)[1] == "Closed"

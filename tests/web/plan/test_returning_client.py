@@ -210,6 +210,27 @@ def test_change_that_is_under_way_leads_to_today_instead_of_operation(web, alice
     assert "Plan a change" not in overview(web, put_into_operation(today)).text
 
 
+@pytest.mark.parametrize("starts_from", ["built", "lost"])
+def test_lost_change_stays_closed_when_the_client_returns_again(web, built, starts_from):
+    lost = add_node(web, built).submit("Plan as a change").row
+    assert "Plan a change" not in overview(web, built).text
+    press(overview(web, lost), "Close project")
+
+    option = press(overview(web, built if starts_from == "built" else lost), "Plan a change").row
+
+    assert (option.letter, len(option.document.nodes)) == ("A", 2)
+    assert option.project_id != lost.project_id
+    assert current_status(lost).closed_at
+
+
+def test_list_marks_the_project_that_a_later_one_continues(web, built):
+    press(overview(web, built), "Plan a change")
+
+    steps = visit(web, reverse("plans")).texts("//*[@class='line-step']")
+
+    assert steps[1:] == ["Continued in a later project"]
+
+
 def test_renamed_client_keeps_the_link_but_another_client_loses_it(web, alice, built):
     press(overview(web, built), "Plan a change")
 
