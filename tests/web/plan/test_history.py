@@ -177,7 +177,7 @@ def test_restoring_current_or_unknown_revision_returns_404(row, sign_in, alice, 
 
 
 def test_old_revision_can_be_duplicated_as_new_plan(row, sign_in, alice):
-    sign_in(alice).post(address("plan-duplicate", row, revision=2))
+    sign_in(alice).post(address("plan-duplicate", row, revision=2), {"whom": "same"})
 
     made = PlanRow.objects.exclude(pk=row.pk).get()
     assert made.title == "Second (copy)"
