@@ -4,9 +4,9 @@ from django.db import migrations, models
 
 
 def expire_statuses(apps, schema_editor):
-    """Have each status recomputed, because it now covers declines and the start of a build."""
+    """Have the cached values recomputed. They now cover declines, builds and changed chapters."""
     projects = apps.get_model("planner", "Project").objects.using(schema_editor.connection.alias)
-    projects.update(waiting_on=None)
+    projects.update(waiting_on=None, offer_value=None)
 
 
 class Migration(migrations.Migration):

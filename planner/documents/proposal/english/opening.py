@@ -71,5 +71,13 @@ def first_page(proposal: Proposal, accent: str, info: DocumentInfo) -> tuple[Blo
         return (opening, *summary.summary(proposal, accent, info.left_out)), ()
     offer = proposal.offer
     free_mm = free_height_mm(info, wrap_title(offer.title or title(proposal)), offer.subtitle or "")
-    blocks, moved = work_summary.summary(proposal, free_mm - height_mm([opening]), info.left_out)
+    free_mm -= height_mm([opening, *revision_note(info)])
+    blocks, moved = work_summary.summary(proposal, free_mm, info.left_out)
     return (opening, *blocks), moved
+
+
+def revision_note(info: DocumentInfo) -> Blocks:
+    if info.revised is None:
+        return ()
+    since, titles = info.revised
+    return (Text(f"Revised since version {since}: {'; '.join(titles)}.", "small"),)
