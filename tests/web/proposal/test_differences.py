@@ -9,14 +9,16 @@ from django.urls import reverse
 
 from planner.core.paths import with_value
 from planner.models import Membership, Release, Role
-from planner.offers.schema import Term
+from planner.offers.schema import Price, Term
 from planner.services import approval
 from planner.services.documents.exports import leave_out
 from planner.services.offers.differences import differences
 from planner.services.offers.drafts import Draft
 from planner.services.offers.storing import (
+    OfferConflictError,
     current_offer,
     read_offer,
+    save_offer,
 )
 from planner.services.plans.saving import create_plan
 from planner.services.sharing import create_link
@@ -203,3 +205,33 @@ def test_history_says_that_restoring_leaves_the_proposal(project):
     assert revisions in history.text
     assert revisions in restore.text
     assert 'id="revisions"' in project.web.get(project.url("plan-proposal-edit-prices")).text
+
+
+def custom_line(name, cents=400_000):
+    return Price(group="services", name=name, unit_price_cents=cents, quantity={"A": 1})
+
+
+FREIGHT, RACK, TRAINING = map(custom_line, ("Freight", "Rack", "Training"))
+
+
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [
+        ((RACK, TRAINING), (FREIGHT, RACK)),
+        ((FREIGHT, RACK), (RACK, TRAINING)),
+        ((RACK, TRAINING), (FREIGHT, RACK, custom_line("Training", 300_000))),
+        ((RACK, TRAINING, custom_line("Travel")), (FREIGHT, RACK, custom_line("Training", 1))),
+    ],
+)
+def test_merged_edits_never_bring_back_or_double_a_line(team, alice, first, second):
+    project = Project(team, alice)
+    project.revise(prices=(FREIGHT, RACK, TRAINING))
+    stored = current_offer(project.row)
+    late = {"stored": stored, "version": stored.version, "by": alice}
+    late["offer"] = replace(read_offer(stored), prices=second)
+    project.revise(prices=first)
+
+    with pytest.raises(OfferConflictError):
+        save_offer(**late)
+
+    assert save_offer(**late, replaces=True).offer.prices == second
