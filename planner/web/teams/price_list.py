@@ -47,6 +47,7 @@ class PriceForm(RowForm):
     keys = ("name", "kind", "cores", "memory_gib")
     part = "ListedPrice"
     dates = ("valid_until",)
+    amounts = ("cents", "cost_cents")
     labels_and_units = {"memory_gib": ("Memory", "GiB")}
 
     name = forms.CharField(
@@ -64,11 +65,16 @@ class PriceForm(RowForm):
     def clean(self) -> dict[str, Any]:
         """Require amounts in the row's currency, and allow cores and memory only for servers."""
         values = self.cleaned_data
-        for name in ("cents", "cost_cents"):
-            amount_currency = currency_in(self[name].value() or "", values.get("currency"))
+        for name in self.amounts:
+            text = self[name].value() or ""
+            amount_currency = currency_in(text, values.get("currency"))
             if not amount_currency or name in self.errors or "currency" in self.errors:
                 continue
-            if not values.get("currency"):
+            if not values.get("currency") and "kr" in text:
+                self.add_error(
+                    "currency", "Enter DKK, NOK or SEK, because “kr” can be any of them."
+                )
+            elif not values.get("currency"):
                 values["currency"] = amount_currency
             elif amount_currency != values["currency"]:
                 self.add_error(

@@ -11,6 +11,7 @@ ROUTES = {
     "plan-proposal-create": plan(None, EDIT, guests=False),
     "plan-proposal-revision-restore": plan(None, EDIT, guests=False),
     "plan-proposal-costs": plan(READ, EDIT, posted=200, guests=False),
+    "plan-proposal-quote": plan(EDIT, EDIT, posted=200, guests=False),
     "plan-proposal-passages": plan(EDIT, EDIT, guests=False),
     "plan-proposal-preview": plan(None, EDIT, posted=200, guests=False),
     "plan-proposal-prepare": plan(None, READ, posted=204, guests=False),

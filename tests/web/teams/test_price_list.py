@@ -30,7 +30,7 @@ PASTED = """Name\tType\tCores\tMemory (GiB)\tUnit\tPrice\tCurrency\tValid until
 Dell PowerEdge R760\tserver\t32\t512\tpiece\t15.480,50\tEUR\t31.12.2035
 Dell PowerEdge R760\tserver\t48\t1.024\tpiece\t22.600\tEUR\t2020-01-31
 Windows Server 2025 Datacenter\tLicence\t\t\tpack\t5 200 €\t\t
-Consultant\tDay rate\t\t\tday\t1,280\t\t
+Consultant\tDay rate\t\t\tday\t1.280\t\t
 """
 
 
@@ -173,3 +173,46 @@ def test_pasted_prices_join_lines_and_report_unknown_types():
     assert [each.text for each in report.remarks] == [
         "“Furniture” is not a valid choice for “Type”. Select one before you save."
     ]
+
+
+def pasted_rows(text):
+    data = QueryDict(mutable=True)
+    data["prices-text"] = text
+    data, _, _ = paste_into_row_grid(data, "prices", PriceForm)
+    count = int(data["prices-total"])
+    return [PriceForm(data, prefix=f"prices-{index}") for index in range(count)]
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "cents"),
+    [("410.50", "4.375", None), ("700,00", "2.400", 240_000), ("$410.50", "$2.400", 240)],
+)
+@pytest.mark.parametrize("header", ["Name\tType\tCores\tMemory\tUnit\tPrice\n", ""])
+def test_column_of_prices_has_one_decimal_sign(header, first, second, cents):
+    _, row = pasted_rows(f"{header}PDU\tserver\t\t\t\t{first}\nCable\tserver\t\t\t\t{second}")
+
+    assert ("cents" in row.errors) == (cents is None)
+    assert row.cleaned_data.get("cents") == cents
+
+
+def test_price_that_could_mean_thousands_gets_a_remark(post):
+    pasted = post(**{"paste-prices": "1", "prices-text": PASTED.replace("1.280", "1,280")})
+
+    assert "“1,280” was read as 1.28" in pasted.text
+
+
+@pytest.mark.parametrize("header", ["Total cost", "Gesamtkosten", "List price", "Ext. cost"])
+def test_column_of_totals_or_list_prices_is_never_the_cost(header):
+    (row,) = pasted_rows(f"Name\tType\t{header}\nR660\tserver\t1,640")
+
+    assert row.is_valid()
+    assert row.cleaned_data["cost_cents"] is None
+
+
+def test_price_in_kroner_needs_its_currency():
+    unclear, clear = pasted_rows(
+        "Name\tType\tPrice\tCurrency\nA\tserver\t9 kr\t\nB\tserver\t9 kr\tNOK"
+    )
+
+    assert list(unclear.errors) == ["currency"]
+    assert clear.is_valid()

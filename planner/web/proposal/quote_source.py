@@ -1,0 +1,73 @@
+"""The form that takes a distributor's quote, as pasted rows or as a file."""
+
+import csv
+import io
+from typing import Any
+
+from django import forms
+from django.core.exceptions import ValidationError
+from django.core.files.uploadedfile import UploadedFile
+
+from planner.importers.quotes import Quote
+from planner.importers.text_tables import parse_pasted_cells
+from planner.web.grid.row_paste import read_uploaded_sheets
+
+NO_PDF = (
+    "A PDF cannot be read. Ask the distributor for an Excel or .csv file, or copy the table into "
+    "a spreadsheet and paste its cells."
+)
+
+
+class QuoteSourceForm(forms.Form):
+    """A valid form has the ``quote``. The review posts it back as ``text``, so it is not stored."""
+
+    use_required_attribute = False
+    text = forms.CharField(
+        label="Paste the quote's rows, with its header and totals",
+        required=False,
+        strip=False,
+        widget=forms.Textarea({"rows": 10, "class": "mono", "spellcheck": "false"}),
+    )
+    file = forms.FileField(
+        label="Or select its Excel or .csv file",
+        required=False,
+        widget=forms.FileInput({"accept": ".xlsx,.xls,.csv,text/csv"}),
+    )
+    quote: Quote
+
+    def clean(self) -> dict[str, Any]:
+        values = self.cleaned_data
+        file, text = values.get("file"), values.get("text", "")
+        if self.errors:
+            return values
+        try:
+            self.quote = Quote(_rows_in_file(file) if file else _pasted_rows(text))
+        except ValueError as error:
+            raise ValidationError({"file" if file else "text": str(error)}) from None
+        return values
+
+    @property
+    def rows_as_text(self) -> str:
+        text = io.StringIO()
+        csv.writer(text, delimiter="\t").writerows(self.quote.cells)
+        return text.getvalue()
+
+
+def _rows_in_file(file: UploadedFile[Any]) -> list[list[str]]:
+    """Return the rows of the file's longest sheet, without the empty ones."""
+    if file.read(5) == b"%PDF-":
+        raise ValueError(NO_PDF)
+    file.seek(0)
+    rows = max((sheet.rows for sheet in read_uploaded_sheets(file)), key=len, default=())
+    cells = [[str(cell).strip() for cell in row] for row in rows]
+    return [row for row in cells if any(row)]
+
+
+def _pasted_rows(text: str) -> list[list[str]]:
+    if not text.strip():
+        raise ValueError("Paste the quote's rows, or select its file.")
+    delimiter = next((sign for sign in "\t|;" if sign in text), ",")
+    try:
+        return parse_pasted_cells(text, delimiter)
+    except ValueError as error:
+        raise ValueError(f"The pasted text {error}.") from None
