@@ -34,6 +34,10 @@ def read(rows):
         ("Item|Qty|Price\nPDU|2|700,00\nUPS|1|2.400", [(2, 140_000), (1, 240_000)]),
         ("Item|Qty|Price\nPDU|1|R 410\nVAT 20%|1|R 82", [(1, 41_000), (None, 8_200)]),
         ("Item|Qty|Price\nPDU|1|410\nQuote Total||410", [(1, 41_000), (None, 41_000)]),
+        (
+            "Item|Qty|Price|Total\nA|2|5|10\nB|3|7|21\nTotal|5|12|31",
+            [(2, 1000), (3, 2100), (None, 3100)],
+        ),
         ("Item|Qty|Price\nBundle|1|300\nChassis|1|200\nDrive|2|50", [(1, 30_000)]),
         ("Item|Qty|Price|Total|Weight|Total weight\nPDU|4|100|400|2.5|10", [(4, 40_000)]),
         ("Item|Qty|A|B|C|D\nPDU|4|100|400|2.5|10", ASKS),
