@@ -8,12 +8,14 @@ from django.test import Client
 from django.urls import reverse
 
 from planner.core.paths import with_value
+from planner.documents.content.document_info import DocumentInfo
 from planner.models import Membership, Release, Role
 from planner.offers.schema import Price, Term
 from planner.services import approval
 from planner.services.documents.exports import leave_out
 from planner.services.offers.differences import differences
 from planner.services.offers.drafts import Draft
+from planner.services.offers.options import add_option
 from planner.services.offers.storing import (
     OfferConflictError,
     current_offer,
@@ -21,6 +23,7 @@ from planner.services.offers.storing import (
     save_offer,
 )
 from planner.services.plans.saving import create_plan
+from planner.services.releases import withdraw_release
 from planner.services.sharing import create_link
 from tests.documents.proposal.reading import Html
 from tests.second_week.person import Person
@@ -28,7 +31,7 @@ from tests.services.test_dates_with_progress import on
 from tests.support.builders import example
 from tests.support.generated import count_cases
 from tests.support.pages import form_data
-from tests.support.projects import reloaded, save, with_node
+from tests.support.projects import accept, reloaded, save, with_node
 from tests.web.proposal.test_agreed_dates import Project
 from tests.web.proposal.test_running_cluster import create, edit
 
@@ -176,6 +179,47 @@ def test_revision_names_its_changed_chapters_in_the_pdf_and_on_the_page(project,
     news = Html(Client().get(f"/s/{token}/").text).text
     assert "“Assumptions and terms” and “Proposed solution”" in news
     assert project.differences == ()
+
+
+def last_revised():
+    return DocumentInfo(**Release.objects.first().frozen).revised
+
+
+def test_revision_is_compared_with_the_last_version_that_was_not_withdrawn(project):
+    project.publish()
+    project.revise(discount_cents=100)
+    project.publish()
+    withdraw_release(release=Release.objects.first(), by=project.user, because="Too early")
+    project.publish()
+
+    assert last_revised().since == 1
+    assert "Pricing" in last_revised().titles
+
+
+def test_revision_names_a_schedule_that_has_moved_with_time(team, alice):
+    with on("2027-01-01"):
+        project = Project(team, alice)
+        project.publish()
+    with on("2027-02-15"):
+        project.publish()
+
+    assert "Project plan" in last_revised().titles
+    assert "Proposed solution" not in last_revised().titles
+
+
+def test_accepting_another_option_and_saving_the_same_comparison_is_no_difference(project):
+    option = add_option(row=reloaded(project.row), by=project.user)
+    save(option, project.user, lambda plan: replace(plan, nodes=plan.nodes[:5]))
+    edit(project.web, project.row, {"days-2-A": "5", "days-2-B": "5"})
+    project.publish()
+    accept(Release.objects.get(), project.user, "B")
+
+    with on("2027-01-03"):
+        project.quote_renewal("90,000")
+        assert project.differences == ()
+
+        project.quote_renewal("30,000")
+        assert "migration" in project.differences
 
 
 def test_second_request_for_approval_names_what_differs_from_the_approved_draft(project, bob):
