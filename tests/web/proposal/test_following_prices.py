@@ -7,9 +7,11 @@ import pytest
 from django.db import DatabaseError
 
 from planner.core.price_list import ListedPrice
+from planner.models import OfferRevision
 from planner.models.costs import CostSheet
 from planner.offers.margin import cost_key, cost_of, marked_up
 from planner.services import prices
+from planner.services.offers.storing import current_offer
 from tests.support.generated import count_cases
 from tests.support.pages import form_data
 from tests.web.proposal.test_markup import (
@@ -93,24 +95,36 @@ def test_price_that_is_typed_to_hold_it_stays(web, row, proposal_url):
     assert server_cents(row) == 1_320_200
 
 
-def fail_to_save(web, url, sent):
+def fail_to_save(web, url, sent, model):
     def refuse(*args, **kwargs):
         raise DatabaseError
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(CostSheet, "save", refuse)
+        patch.setattr(model, "save", refuse)
         web.raise_request_exception = False
         web.post(url, sent)
         web.raise_request_exception = True
 
 
-def test_failed_save_stores_neither_prices_nor_costs(web, row, proposal_url):
+@pytest.mark.parametrize("model", [CostSheet, OfferRevision])
+def test_failed_save_stores_neither_prices_nor_costs(web, row, proposal_url, model):
     sent = form_data(mark_up_server(web, proposal_url))
-    before = offer_of(row)
+    before = offer_of(row), CostSheet.objects.get().values
 
-    fail_to_save(web, proposal_url, sent | {"markup-hardware": "30"})
+    fail_to_save(web, proposal_url, sent | {"markup-hardware": "30"}, model)
 
-    assert offer_of(row) == before
+    assert (offer_of(row), CostSheet.objects.get().values) == before
+
+
+def test_restored_revision_names_the_prices_that_no_longer_follow(web, row, proposal_url):
+    mark_up_server(web, proposal_url, cost="6,000")
+    number = current_offer(row).version
+    mark_up_server(web, proposal_url, cost="8,000")
+
+    page = web.post(f"{proposal_url}revisions/{number}/restore/", follow=True)
+
+    (warning,) = (message for message in page.context["messages"] if message.level_tag == "warning")
+    assert offer_of(row).prices[0].name in warning.message
 
 
 @pytest.mark.parametrize("seed", range(count_cases(20, sample=1)))
@@ -136,7 +150,9 @@ def test_following_price_is_the_stored_cost_plus_the_markup(web, row, alice, pro
             key = cost_key(rng.choice([server, second, typed, rack]))
             import_quote(web, proposal_url, quote, {"row-1": key, f"units-{key}": "1"})
         elif action == "fail":
-            fail_to_save(web, proposal_url, pages[person] | edit)
+            fail_to_save(
+                web, proposal_url, pages[person] | edit, rng.choice([CostSheet, OfferRevision])
+            )
         else:
             save(
                 web,
