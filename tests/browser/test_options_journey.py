@@ -52,7 +52,7 @@ def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, bro
     accept_option_b(browser, two_options(hand, worker.run_batch))
 
     navigate(page, "Plans")
-    press(page, page.get_by_role("main").get_by_role("link", name="cluster for Contoso").first)
+    press(page, page.get_by_role("main").get_by_role("link", name="Contoso", exact=True).first)
     expect(switcher(page)).to_have_text(re.compile(r"Option B\s+Accepted"))
     navigate(page, "Proposal", "Build")
     expect(switcher(page)).to_contain_text("Option B")
