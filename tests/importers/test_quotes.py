@@ -38,6 +38,11 @@ def read(rows):
             "Item|Qty|Price|Total\nA|2|5|10\nB|3|7|21\nTotal|5|12|31",
             [(2, 1000), (3, 2100), (None, 3100)],
         ),
+        ("Item|Qty|Price\nTotal Care 5y|1|600\nGrand total|1|600", [(1, 60_000), (None, 60_000)]),
+        (
+            "Item|Qty|Price\nA|1|\u2013500\nB|1|500,00- \u20ac\nC|1|5 CR",
+            [(1, -50_000), (1, -50_000), (1, -500)],
+        ),
         ("Item|Qty|Price\nBundle|1|300\nChassis|1|200\nDrive|2|50", [(1, 30_000)]),
         ("Item|Qty|Price|Total|Weight|Total weight\nPDU|4|100|400|2.5|10", [(4, 40_000)]),
         ("Item|Qty|A|B|C|D\nPDU|4|100|400|2.5|10", ASKS),
@@ -49,6 +54,22 @@ def read(rows):
 )
 def test_rows_are_read_or_left_to_the_user(text, expected):
     assert read([line.split("|") for line in text.splitlines()]) == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "currencies"),
+    [
+        ("Item|Qty|Unit (USD)|Total (USD)\nPDU|4|100|400", {"USD"}),
+        ("Item|Qty|USD Price\nPDU|4|100", {"USD"}),
+        ("Item|Qty|Price|Currency\nPDU|4|100|GBP", {"GBP"}),
+        ("Currency:|CHF\nItem|Qty|Price\nPDU|4|100", {"CHF"}),
+        ("Item|Qty|Unit Price NET\nPDU|4|100", set()),
+    ],
+)
+def test_currency_is_found_wherever_the_quote_names_it(text, currencies):
+    quote = Quote([line.split("|") for line in text.splitlines()])
+
+    assert quote.currencies(find_columns(quote), "EUR") == currencies
 
 
 class Item(NamedTuple):

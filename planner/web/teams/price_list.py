@@ -14,7 +14,14 @@ from django.utils.text import slugify
 from django.views.decorators.http import require_http_methods, require_safe
 
 from planner.core.formatting import date as written_date, pluralize
-from planner.core.money import cents_text, currency_in, read_cents, read_currency
+from planner.core.money import (
+    UNCLEAR_CROWNS,
+    cents_text,
+    currency_in,
+    has_crown_sign,
+    read_cents,
+    read_currency,
+)
 from planner.core.price_list import KINDS, ListedPrice
 from planner.core.quantities import SERVER_CORES, SERVER_MEMORY
 from planner.importers.dates import read_date
@@ -70,10 +77,8 @@ class PriceForm(RowForm):
             amount_currency = currency_in(text, values.get("currency"))
             if not amount_currency or name in self.errors or "currency" in self.errors:
                 continue
-            if not values.get("currency") and "kr" in text:
-                self.add_error(
-                    "currency", "Enter DKK, NOK or SEK, because “kr” can be any of them."
-                )
+            if not values.get("currency") and has_crown_sign(text):
+                self.add_error("currency", UNCLEAR_CROWNS)
             elif not values.get("currency"):
                 values["currency"] = amount_currency
             elif amount_currency != values["currency"]:
