@@ -181,6 +181,15 @@ def test_revision_names_its_changed_chapters_in_the_pdf_and_on_the_page(project,
     assert project.differences == ()
 
 
+def test_version_without_document_metadata_can_be_compared(project):
+    project.publish()
+    project.revise(discount_cents=100)
+    version = Release.objects.get()
+    version.frozen = {}
+
+    assert differences(version, project.user)[0] == "pricing"
+
+
 def last_revised():
     return DocumentInfo(**Release.objects.first().frozen).revised
 
