@@ -1,7 +1,5 @@
 """The form that takes a distributor's quote, as pasted rows or as a file."""
 
-import csv
-import io
 from typing import Any
 
 from django import forms
@@ -9,6 +7,7 @@ from django.core.exceptions import ValidationError
 from django.core.files.uploadedfile import UploadedFile
 
 from planner.importers.quotes import Quote
+from planner.importers.table_export import csv_text
 from planner.importers.text_tables import parse_pasted_cells
 from planner.web.grid.row_paste import read_uploaded_sheets
 
@@ -40,17 +39,17 @@ class QuoteSourceForm(forms.Form):
         file, text = values.get("file"), values.get("text", "")
         if self.errors:
             return values
+        delimiter = "," if "is-csv" in self.data else _find_delimiter(text)
         try:
-            self.quote = Quote(_rows_in_file(file) if file else _pasted_rows(text))
+            self.quote = Quote(_rows_in_file(file) if file else _pasted_rows(text, delimiter))
         except ValueError as error:
             raise ValidationError({"file" if file else "text": str(error)}) from None
         return values
 
     @property
     def rows_as_text(self) -> str:
-        text = io.StringIO()
-        csv.writer(text, delimiter="\t").writerows(self.quote.cells)
-        return text.getvalue()
+        """Return the cells for the review to post back. No spreadsheet opens this text."""
+        return csv_text(self.quote.cells, escape=str)
 
 
 def _rows_in_file(file: UploadedFile[Any]) -> list[list[str]]:
@@ -63,10 +62,13 @@ def _rows_in_file(file: UploadedFile[Any]) -> list[list[str]]:
     return [row for row in cells if any(row)]
 
 
-def _pasted_rows(text: str) -> list[list[str]]:
+def _find_delimiter(text: str) -> str:
+    return next((sign for sign in "\t|;" if sign in text), ",")
+
+
+def _pasted_rows(text: str, delimiter: str) -> list[list[str]]:
     if not text.strip():
         raise ValueError("Paste the quote's rows, or select its file.")
-    delimiter = next((sign for sign in "\t|;" if sign in text), ",")
     try:
         return parse_pasted_cells(text, delimiter)
     except ValueError as error:
