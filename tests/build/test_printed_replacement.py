@@ -131,7 +131,7 @@ def test_live_migration_and_its_rollback_stop_no_vm(delivered, name):
     engineer.arrivals()
     interrupt(engineer, wave, migrate, "Move-VM", 3)
     assert engineer.arrivals() == ["Web1", "Web[1]"]  # the smallest first
-    assert engineer.vms_on(engineer.new_nodes)["Web1"] == before["Web1"]  # with its role
+    assert running_vms(engineer) == before  # Each has its role, on whichever cluster it is.
     engineer.roll_back(wave)
     assert running_vms(engineer) == before
 
@@ -139,6 +139,19 @@ def test_live_migration_and_its_rollback_stop_no_vm(delivered, name):
     assert_wave_can_be_resumed_repeated_and_undone(engineer, wave, failures)
     assert_replacement_finishes(engineer, wave)
     assert not [line for line in engineer.cluster.ask("log") if "Stop-VM" in line]
+
+
+def test_refused_vm_gets_its_role_back_and_the_wave_continues(delivered):
+    engineer, wave = after_the_pilot(delivered, "new_array")
+    before = running_vms(engineer)
+    for node in engineer.old_nodes:
+        engineer.cluster.alter("$Here.Hardware.VMsWithDroppedFeature = 'Web1'", node)
+    engineer.do(wave, "record-wave")
+
+    with pytest.raises(CommandError, match="Web1: The VM uses processor-specific features"):
+        engineer.do(wave, "live-migrate-source-vms")
+
+    assert engineer.vms_on(engineer.old_nodes) == {"Web1": before["Web1"]}
 
 
 def move_with_unplanned_shared_disk(engineer, wave):

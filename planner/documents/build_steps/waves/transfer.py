@@ -17,7 +17,6 @@ SELECT_MARKER = '$marker = "$wave\\$($file.BaseName).copied"'
 SKIP_COPIED = (SELECT_MARKER, "if (Test-Path -LiteralPath $marker) { continue }")
 MOVE = "Move-VM -CompatibilityReport $report"
 FIND_PROBLEMS = "$problems = $report.Incompatibilities.Message"
-REQUIRE_COMPATIBLE = (FIND_PROBLEMS, 'if ($problems) { throw "$($vm.Name): $problems" }')
 SKIP_REFUSED = (FIND_PROBLEMS, 'if ($problems) { $refused += "$($vm.Name): $problems"; continue }')
 REQUIRE_OFF = "if ($vm.State -ne 'Off') { throw \"$($vm.Name) is not off.\" }"
 KEEP_OFF = "$vm | Set-VM -AutomaticStartAction Nothing"
@@ -91,20 +90,14 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
     compare = "$report = Compare-VM -VM $vm -DestinationHost $node"
     if not route.keeps_files:
         compare += f" -IncludeStorage -DestinationStoragePath {folder}"
-    after_error = "After an error, correct its cause and run the script again."
-    if route.old:
-        after_error += (
-            " If that must wait, give the VM its role back with Add-ClusterVirtualMachineRole."
-        )
+    move = (compare, *SKIP_REFUSED, MOVE)
     move_each = route.for_each_old_vm(
         # A wave from standalone hosts can mix methods, and a copy leaves its original.
         *(() if route.old else SKIP_COPIED),
         *CHOOSE_NODE,
-        *route.remove_role,
-        compare,
-        # On a cluster, going on would leave one refused VM after another without its role.
-        *(REQUIRE_COMPATIBLE if route.old else SKIP_REFUSED),
-        *(_move_with_role(route) if is_live else [MOVE]),
+        _needs_role(route) if is_live else "",
+        *(_without_role(route, move) if route.old else move),
+        *(_add_new_role(route) if is_live else ()),
         smallest_first=True,
     )
     return route.on_old(
@@ -115,13 +108,13 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
         route.script(
             "Move-running-VMs" if is_live else "Move-stopped-VMs",
             route.select_nodes,
-            *(move_each if route.old else reporting_refused(move_each)),
+            *reporting_refused(move_each),
             lead="Move one VM at a time, starting with the smallest. Their files stay on the share."
             if route.keeps_files
             else "Move one VM at a time with its files, starting with the smallest. No copy stays "
             "behind.",
         ),
-        after_error,
+        "After an error, correct its cause and run the script again.",
         "If a running VM arrives without its role, do the step “Make the VMs highly available” "
         "before you continue."
         if is_live
@@ -132,19 +125,23 @@ def migrate(route: Route, *, is_live: bool, folder: str = VM_FOLDER) -> Step:
     )
 
 
-def _move_with_role(route: Route) -> Iterator[str]:
-    """Yield commands that give a running VM its failover back before the next one moves.
+def _without_role(route: Route, move: Iterable[str]) -> Iterator[str]:
+    """Yield a move for which the VM gives up its role. It gets the role back if it stays."""
+    yield from route.remove_role
+    yield "$needsOldRole = $record.HadRole"
+    yield from block("try", [*move, "$needsOldRole = $false"])
+    yield from block("finally", block("if ($needsOldRole)", route.add_role("-VMId $vm.Id")))
 
-    A VM that is off gets its role later, once any detached disks are attached again.
-    """
-    is_running = "$vm.State -eq 'Running'"
-    yield (
-        f"$needsRole = $record.HadRole -and {is_running}"
-        if route.old
-        else f"$needsRole = {is_running}"
-    )
-    yield MOVE
-    yield from block("if ($needsRole)", route.add_role("-Cluster $node -VMId $record.Id"))
+
+def _needs_role(route: Route) -> str:
+    # A VM that is off gets its new role later, once any detached disks are attached again.
+    had_role = "$record.HadRole -and " if route.old else ""
+    return f"$needsRole = {had_role}$vm.State -eq 'Running'"
+
+
+def _add_new_role(route: Route) -> Iterable[str]:
+    """Return commands that give a running VM its failover back before the next one moves."""
+    return block("if ($needsRole)", route.add_role("-Cluster $node -VMId $record.Id"))
 
 
 def reach_target(route: Route, folder: str) -> Iterator[str]:
