@@ -147,3 +147,17 @@ def test_spare_lun_is_no_reason_to_skip_the_validation_once_its_test_is_left_out
     plan = with_value(plan, "work/edits", (*plan.work.edits, edit))
 
     assert [test.reason for test in change_plan(plan).omissions] == ["No LUN is free."] * 2
+
+
+@pytest.mark.parametrize("scenario", ["hyper_v_migration", "vmware_migration"])
+def test_erasing_takes_an_hour_for_each_host_unless_the_plan_is_older(scenario):
+    def with_hosts(count):
+        hosts = [{"name": f"old{number}"} for number in range(count)]
+        answers = {"scenario": scenario, "nodes": 2, "vms": "6 x 2/8/100", "hosts": hosts}
+        return clusterwright.quick_start(answers)
+
+    one, four = with_hosts(1), with_hosts(4)
+
+    assert [task_of(plan, "retire_cluster").minutes for plan in (one, four)] == [180, 360]
+    stored = with_value(four, "migration/erase_hours", None)
+    assert task_of(stored, "retire_cluster").minutes == 120
