@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from planner.change_plan.work import ChangeSettings, Prepare, VisitNode
 from planner.core.formatting import and_list
-from planner.core.plan import Plan, at_least
+from planner.core.plan import Plan
 from planner.core.traffic_classes import has_roce
 from planner.documents.build_steps.hyper_v_migration import check_vms
 from planner.documents.build_steps.leaving import health_check
@@ -61,11 +61,6 @@ def _use_kerberos(change: Transition) -> Iterator[Step]:
 def _works_on_nodes(change: Transition) -> bool:
     kinds = ("visit_node", *MEMBERSHIP_CHANGES)
     return any(task.kind in kinds for task in change.overview.tasks)
-
-
-def pauses_balancer(change: Transition) -> bool:
-    today = change.overview.tasks[0].before
-    return _works_on_nodes(change) and at_least(today.oldest_version, "2016")
 
 
 def _host_queries(plan: Plan) -> Iterator[str]:
@@ -162,10 +157,6 @@ def _check_cluster(change: Transition, work: Prepare) -> Step:
         if reconnects
         else "",
         f"Label the existing {labels}." if labels else "",
-        "Note (Get-Cluster).AutoBalancerMode and set it to 0, so that no VM moves to an untested "
-        "node."
-        if pauses_balancer(change)
-        else "",
         "Have any CHAP secrets ready, because Windows cannot show them."
         if reconnects and plan.has_storage("iscsi")
         else "",

@@ -13,7 +13,7 @@ from planner.documents.build_steps.joining import online_validation
 from planner.documents.build_steps.model import DESK, NETWORK_TEAM, Step, as_unit, once, run
 from planner.documents.build_steps.plan_terms import BLOCK, disk_name, is_2008r2
 from planner.documents.build_steps.temporary_vlans import remove_temporary_vlans
-from planner.documents.change_steps.preparation import pauses_balancer
+from planner.documents.change_steps.load_balancing import RESTORE, pausing_task
 from planner.documents.change_steps.transition import ALL_VMS, Transition, on
 from planner.documents.change_steps.volumes import REQUIRE_UNUSED_DISK, TEST_DISK
 from planner.documents.content.steps import Caution, Instruction
@@ -37,7 +37,7 @@ def validate(change: Transition, work: Validate) -> Iterator[Step]:
         key="hand-over",
         how=(
             "Delete any test VM, spread the VMs across the nodes, and resume updates.",
-            "Restore (Get-Cluster).AutoBalancerMode." if pauses_balancer(change) else "",
+            RESTORE if pausing_task(change.overview) else "",
             "Give operations the validation report and the values that you filled in.",
         ),
         expected="The next backup succeeds, and monitoring covers every device.",
