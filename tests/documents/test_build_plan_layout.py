@@ -102,10 +102,11 @@ def test_only_new_switches_are_mounted_and_the_fabric_warning_comes_first(owned)
     plan = plan_named(FABRICS)
     plan = replace(plan, switches=tuple(replace(switch, owned=owned) for switch in plan.switches))
     step = next(rack_and_cables(plan))
-    warning = step.body[0 if owned else 1]
+    warning = next(part for part in step.body if isinstance(part, Caution))
+    cabling = next(part for part in step.body if str(part).startswith(("Connect", "Link")))
 
     assert ("Mount" in step.how) is not owned
-    assert isinstance(warning, Caution)
+    assert step.body.index(warning) < step.body.index(cabling)
     assert "different fabrics" in warning.text
 
 

@@ -15,7 +15,7 @@ def test_new_hardware_is_set_up_during_the_build():
     plan = plan_named("example:article-fc")
     steps = {step.key: step.how for step in rack_and_cables(plan)}
     assert "Mount and power on SW-CORE, SW-PRIV and FC-SW1" in steps["connect-switches"]
-    assert "storage team complete its sheet" in steps["rack-storage"]
+    assert "Mount MSA01" in steps["rack-storage"]
 
 
 def test_build_does_not_ask_the_teams_to_prepare_a_host_that_still_runs_vms():

@@ -4,6 +4,7 @@ from typing import get_args
 
 import pytest
 
+from planner.core.paths import with_value
 from planner.documents.chapters.prerequisites import firewall_table
 from planner.documents.prerequisites import Owner, prerequisites
 from planner.documents.prerequisites.facilities import rack_rows
@@ -136,8 +137,10 @@ def test_cloud_witness_adds_firewall_prerequisite():
 
 
 def test_iscsi_prerequisites_list_target_initiators_and_luns():
-    needs = asked(example("article-3nic-iscsi"), "storage")
+    plan = example("article-3nic-iscsi")
+    needs = asked(with_value(plan, "storage/arrays/*/owned", True), "storage")
 
+    assert not any("administrator" in need for need in asked(plan, "storage"))
     assert list(needs) == [
         "SAN01 supports SCSI-3 persistent reservations",
         "The same version of the vendor's DSM is available for all nodes",

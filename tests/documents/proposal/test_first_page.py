@@ -39,8 +39,8 @@ def replacement():
 
 
 @cache
-def migration(ends_on="2027-02-28"):
-    plan = moving(vms="20 x 2/8/200, 1 x 4/16/3000")
+def migration(ends_on="2027-02-28", largest_gib=3000):
+    plan = moving(vms=f"20 x 2/8/200, 1 x 4/16/{largest_gib}")
     return replace(plan, work=SATURDAYS, migration=MigrationChoices(vmware_ends_on=ends_on))
 
 
@@ -97,7 +97,7 @@ def test_summary_hides_neither_a_full_stop_nor_an_unknown_downtime(values, expec
 
 @pytest.mark.parametrize(("ends_on", "is_met"), [("2027-02-28", False), ("2028-02-28", True)])
 def test_migration_names_the_end_of_the_subscription(ends_on, is_met):
-    page = plain(text_of(*sections(migration(ends_on))[""]))
+    page = plain(text_of(*sections(migration(ends_on, largest_gib=1500))[""]))
 
     assert plain(date(ends_on)) in page
     assert ("need no renewal" in page) == is_met
