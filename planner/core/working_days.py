@@ -9,7 +9,7 @@ from planner.core.public_holidays import public_holidays, region_fault
 from planner.schema import ClosedDates, OwnWork
 
 DAY = timedelta(days=1)
-SATURDAY = 5
+FRIDAY, SATURDAY = 4, 5
 
 
 @dataclass(frozen=True, slots=True)

@@ -83,7 +83,8 @@ def _tasks_with_dates(work: OfferedWork) -> Table:
 
 
 def _row(task: OfferedTask) -> tuple[TableCell, ...]:
+    note = f"{task.affected}\n{task.overrun}".strip()
     return (
         TableCell(task.title, note=task.summary),
-        TableCell(task.effect, note=task.affected, tone="bad" if task.may_stop_vms else ""),
+        TableCell(task.effect, note=note, tone="bad" if task.may_stop_vms else ""),
     )

@@ -23,6 +23,7 @@ from planner.documents.proposal.english.deadlines import describe_support_gap, s
 from planner.documents.proposal.english.kept_hosts import client_title
 from planner.documents.proposal.english.migration_work import migration_work, with_arrangements
 from planner.documents.proposal.english.scope import for_options
+from planner.documents.proposal.english.task_phrases import describe_overrun
 from planner.documents.proposal.english.words import options_named, sentence
 from planner.documents.proposal.english.work_exclusions import work_exclusions
 from planner.documents.proposal.english.work_overview import work_overview
@@ -134,7 +135,7 @@ def _change_work(plan: Plan, work: ChangePlan, offer: Offer) -> OfferedWork:
         fault_outcomes=outcomes_by_kind(plan),
         introduction=" ".join(_introduction(plan, work, offer)),
         shortfalls=work.shortfalls,
-        tasks=tuple(_offered_task(work, task) for task in work.tasks),
+        tasks=tuple(_offered_task(work, task, offer) for task in work.tasks),
         confirmations=tuple(checks),
         client_duties=tuple(duties),
     )
@@ -218,7 +219,7 @@ def _introduction(plan: Plan, work: ChangePlan, offer: Offer) -> Iterator[str]:
         yield work.duration_caveat
 
 
-def _offered_task(work: ChangePlan, task: Task) -> OfferedTask:
+def _offered_task(work: ChangePlan, task: Task, offer: Offer) -> OfferedTask:
     return OfferedTask(
         title=f"{task.number}. {task.title}",
         summary=with_arrangements(_scope_of(task), task),
@@ -227,6 +228,7 @@ def _offered_task(work: ChangePlan, task: Task) -> OfferedTask:
         may_stop_vms=task.downtime != "none",
         period=work.timetable.period_of(task.number).title if work.timetable else "",
         when=task.when,
+        overrun=describe_overrun(work, task, offer),
     )
 
 

@@ -1,8 +1,9 @@
 """Says in a buyer's words what some tasks do, when, and for how long they stop VMs."""
 
 from collections.abc import Iterator
+from datetime import datetime, time, timedelta
 
-from planner.change_plan import Task
+from planner.change_plan import ChangePlan, Task
 from planner.change_plan.kept_hosts.work import (
     EmptyHost,
     EnableCompatibility,
@@ -19,7 +20,9 @@ from planner.core.maintenance_window import WEEKDAYS
 from planner.documents.content.document import NO_BREAK
 from planner.documents.proposal.english.words import count_with_noun, sentence, vms
 from planner.documents.proposal.work_periods import Tasks, outage_minutes, outages
+from planner.offers.schema import Offer
 
+OVERRUN = "Exceeds the window"
 MAX_PHRASES = 3
 MAX_OUTAGE_DAYS = 8
 PHRASES: dict[Kind, str] = {
@@ -80,6 +83,19 @@ def describe_time(tasks: Tasks, *, has_am_pm: bool) -> str:
     day = first.starts_at.date() if first.starts_at else first.window
     start = f", {clock_time(first.starts_at, has_am_pm=has_am_pm)}" if first.starts_at else ""
     return f"{WEEKDAYS[day.weekday()].capitalize()} {date(day)}{start}"
+
+
+def describe_overrun(change: ChangePlan, task: Task, offer: Offer) -> str:
+    """Say when an outage ends if that is after the client's window, or else return ""."""
+    window = change.timetable.window if change.timetable else None
+    ends_at = task.ends_at
+    if not (window and window.starts and task.window and ends_at and outage_minutes(task)):
+        return ""
+    opens_at = datetime.combine(task.window, time.fromisoformat(window.starts))
+    if ends_at <= opens_at + timedelta(hours=window.hours or 0):
+        return ""
+    day = f"{WEEKDAYS[ends_at.weekday()].capitalize()} {date(ends_at.date())}"
+    return f"{OVERRUN}, and ends on {day} at {clock_time(ends_at, has_am_pm=offer.has_month_first)}"
 
 
 def describe_work(tasks: Tasks) -> str:
