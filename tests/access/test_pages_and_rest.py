@@ -16,6 +16,7 @@ from tests.support.world import undone
 from tests.support.write_scenes import (
     ACCEPTED,
     CLOSED,
+    LATE,
     OPTION,
     ROLES,
     SINGLE,
@@ -182,6 +183,13 @@ WRITES = (
         in_any_option(TEAM_EDITORS),
         lambda s, _: s.page("plan-proposal-send-release", seen=s.seen),
         lambda s, _: s.rest("POST", "offer/release/"),
+    ),
+    Write(
+        "send new dates",
+        "NewDates",
+        {LATE: TEAM_EDITORS},
+        lambda s, _: s.page("plan-proposal-send-dates", **s.dates_form),
+        lambda s, _: s.rest("POST", "offer/dates/"),
     ),
     Write(
         "withdraw the proposal",

@@ -21,15 +21,15 @@ from tests.documents.corpus import texts_of
 WAVE_TITLE = re.compile(r"(?:\d+\.? )?((?:Wave|Move) .*)")
 
 
-def _blocks(document, kind):
+def blocks(document, kind):
     return [
         block for section in document.sections for block in section.body if isinstance(block, kind)
     ]
 
 
-def _rows(document, *labels):
+def rows(document, *labels):
     """Yield the group heading and the cells by column of each row in the tables with ``labels``."""
-    for table in _blocks(document, Table):
+    for table in blocks(document, Table):
         headers = [heading.label for heading in table.headings]
         group = ""
         for index, row in enumerate(table.rows if set(labels) <= set(headers) else ()):
@@ -47,7 +47,7 @@ def _dates(own_date, period):
 
 
 def from_order_of_work(document):
-    for period, cells in _rows(document, "Task", "Rollback"):
+    for period, cells in rows(document, "Task", "Rollback"):
         if title := WAVE_TITLE.match(plain(cells["Task"].text)):
             yield {
                 "title": title[1],
@@ -58,7 +58,7 @@ def from_order_of_work(document):
 
 
 def from_wave_steps(document):
-    for step in _blocks(document, StepBlock):
+    for step in blocks(document, StepBlock):
         facts = {label: plain(value) for label, value in step.facts}
         if "Method" in facts:
             yield {
@@ -89,8 +89,8 @@ def from_change_tasks(document):
 
 
 def from_proposal(document):
-    table_notes = " ".join(table.note for table in _blocks(document, Table))
-    for period, cells in _rows(document, "Task"):
+    table_notes = " ".join(table.note for table in blocks(document, Table))
+    for period, cells in rows(document, "Task"):
         title = WAVE_TITLE.match(plain(cells["Task"].text))
         if not title:
             continue
@@ -112,7 +112,7 @@ def from_proposal(document):
 def bill_in_proposal(document):
     """Return the days and the amount of each phase, at all rates together, and the total."""
     bill = Counter()
-    for _, cells in _rows(document, "Item", "Quantity", "Total in EUR"):
+    for _, cells in rows(document, "Item", "Quantity", "Total in EUR"):
         item, amount = cells["Item"].text, number(cells["Total in EUR"].text)
         if phase := re.match(r"Phase \d+: ([\w ]*\w)", item):
             bill[phase[1], "days"] += number(cells["Quantity"].text)

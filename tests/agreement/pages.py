@@ -113,7 +113,7 @@ def from_calendar(data):
         for line in event.splitlines():
             name, _, value = line.partition(":")
             fields[name.partition(";")[0]] = value.replace("\\n", "\n").replace("\\", "")
-        description = re.split(r"\n(During task|The work starts)", fields["DESCRIPTION"])[0]
+        description = re.split(r"\n(During task|The work starts)", fields.get("DESCRIPTION", ""))[0]
         if match := re.search(r"Method: (.*)\n(.*)", description):
             start = datetime.datetime.fromisoformat(fields["DTSTART"])
             end = datetime.datetime.fromisoformat(fields["DTEND"])

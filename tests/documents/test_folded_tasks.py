@@ -122,7 +122,7 @@ def test_folding_keeps_the_commands_of_any_change(seed):
 def assert_commands_are_kept(plan):
     folded = fold_tasks(plan)
     for procedure in folded.procedures:
-        blocks = StepWriter({}).steps(procedure)
+        blocks = StepWriter({}, None).steps(procedure)
         numbers = [tuple(map(int, block.number.split("."))) for block in blocks]
         assert numbers == sorted(set(numbers))
         for turn in procedure.turns:

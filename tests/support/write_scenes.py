@@ -11,14 +11,17 @@ from django.conf import settings
 from django.core.cache import cache as rate_limits
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
+from django.db.models import QuerySet
 from django.test import Client
 from django.test.client import MULTIPART_CONTENT
 from django.urls import reverse
 from django.utils import timezone
 
 from planner import models, plan_json, schema
+from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.registers import register_workbook
 from planner.models import Guest, Membership, Plan as PlanRow, Project, Role, Team
+from planner.offers import offer_json
 from planner.services import comments
 from planner.services.api_tokens import create_token
 from planner.services.client_replies import NewReply, save_reply
@@ -32,6 +35,7 @@ from planner.web.proposal.send_page import Proposal
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support import projects
 from tests.support.offers import offer_for
+from tests.support.orders import Order
 from tests.support.pages import form_data
 from tests.support.tenancy import tenant_models
 from tests.support.world import a_person, undone
@@ -48,6 +52,7 @@ ROLES = {  # the role in the team, and the role as a guest of the plan
     "stranger": (None, None),
 }
 SINGLE, OPTION, CLOSED, ACCEPTED = "single plan", "open option", "closed option", "accepted option"
+LATE = "order with a late delivery"
 # Merely opening a plan may refresh these columns, which only cache what follows from other data.
 CACHED_COLUMNS = {
     PlanRow: {"verdict", "acceptable", "counts", "rule_pack", "verdict_rules", "verdict_change"},
@@ -176,6 +181,12 @@ class Scene:
         return self._form("plan-proposal-edit-prices")
 
     @cached_property
+    def dates_form(self):
+        with undone():
+            page = self.colleague.browser.get(self.page("plan-proposal-send").path)
+        return form_data(page, "new-dates")
+
+    @cached_property
     def workbook(self):
         """Return the plan's build workbook with a serial number filled in."""
         book = openpyxl.load_workbook(io.BytesIO(register_workbook(self.plan, "2026-12-23")))
@@ -233,11 +244,11 @@ def _ask_question(proposal, by):
 
 
 def build_scenes():
-    """Create four test plans and return a ``Scene`` for each, keyed by the plan's situation.
+    """Create five test plans and return a ``Scene`` for each, keyed by the plan's situation.
 
     One plan stands alone. The others are options of a project: one still undecided, one that the
-    client did not choose, and one that the client accepted. The plans belong to a team whose
-    releases need no approval.
+    client did not choose, and two that the client accepted, one of them with a late delivery. The
+    plans belong to a team whose releases need no approval.
     """
     team = Team.objects.create(name="Platform", unapproved_since=timezone.now())
     colleague, people = Person("colleague"), {role: Person(role) for role in ROLES}
@@ -252,6 +263,7 @@ def build_scenes():
         OPTION: _create_project(team, by)["B"],
         CLOSED: _create_project(team, by, accepted="A")["B"],
         ACCEPTED: _create_project(team, by, accepted="A")["A"],
+        LATE: _create_late_order(team, by),
     }
     return {situation: Scene(row, colleague, people) for situation, row in rows.items()}
 
@@ -278,3 +290,14 @@ def _create_project(team, by, accepted=""):
     if accepted:
         projects.accept(proposal, by, accepted)
     return projects.plans_of(first)
+
+
+def _create_late_order(team, by):
+    row = _create_plan(team, by)
+    order = Order(row, by, valid_until="2040-01-01")
+    offer = offer_to_publish(draft(row, read_offer(current_offer(row)), by).prepared.proposal)
+    version = projects.release(row, by)
+    QuerySet(models.Release).filter(pk=version.pk).update(document=offer_json.dumps(offer))
+    projects.accept(version, by, "A")
+    order.revise(delivery_on="2040-06-01")
+    return projects.reloaded(row)

@@ -3,7 +3,9 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from planner.core.project_dates import ProjectDates
 from planner.documents.build_steps.command_line import wrapped
+from planner.documents.build_steps.migration_tasks import handover_facts
 from planner.documents.change_chapters.folding.procedures import Procedure
 from planner.documents.change_chapters.folding.steps import Part, SharedStep
 from planner.documents.change_chapters.folding.turns import limited, scope, wordings
@@ -23,8 +25,11 @@ MAX_REPEATED_LINES = 8  # a longer step refers to its first occurrence
 class StepWriter:
     """Writes steps in the order in which they are printed. ``boxes`` are by step number."""
 
-    def __init__(self, boxes: Mapping[str, tuple[Checkbox, ...]]) -> None:
+    def __init__(
+        self, boxes: Mapping[str, tuple[Checkbox, ...]], dates: ProjectDates | None
+    ) -> None:
         self._boxes = boxes
+        self._dates = dates
         self._first_numbers: dict[tuple[Instruction, ...], str] = {}
 
     def steps(self, procedure: Procedure) -> Iterator[StepBlock]:
@@ -41,6 +46,7 @@ class StepWriter:
             yield replace(self._without_repetition(block), boxes=(Checkbox(),))
 
     def _block(self, step: SharedStep, procedure: Procedure) -> StepBlock:
+        is_handover = any(original.is_handover for original in step.originals.values())
         return StepBlock(
             step.number,
             step.title,
@@ -50,6 +56,7 @@ class StepWriter:
             result=step.result,
             boxes=tuple(self._labeled_boxes(step, procedure)),
             note=step.note,
+            facts=handover_facts(self._dates) if is_handover else (),
         )
 
     def _labeled_boxes(self, step: SharedStep, procedure: Procedure) -> Iterator[Checkbox]:

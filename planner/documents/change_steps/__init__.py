@@ -77,6 +77,7 @@ def _finish(
                 nodes=tuple(map(str, step.nodes)),
                 is_done_once=step.is_done_once,
                 optional=step.optional,
+                is_handover=step.is_handover,
             )
         )
     return tuple(finished)

@@ -29,6 +29,12 @@ def is_closed(project: Project) -> bool:
     return project.closed_at is not None and status_of(project).closed_at is not None
 
 
+def is_over(project: Project) -> bool:
+    """Return whether a project is closed or in operation, so that its dates concern nobody."""
+    status = status_of(project)
+    return status.closed_at is not None or status.stage == "operation"
+
+
 def refresh_statuses(projects: Iterable[Project]) -> None:
     """Recompute and store the status of those projects whose cached status has expired."""
     today = timezone.localdate()

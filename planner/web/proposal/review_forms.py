@@ -4,6 +4,7 @@ from typing import Any
 
 from django import forms
 from django.db.models import QuerySet
+from django.http import QueryDict
 
 from planner.models import Review, User
 
@@ -70,3 +71,14 @@ class WithdrawReleaseForm(forms.Form):
         max_length=1000,
         widget=TEXT,
     )
+
+
+class NewDatesForm(forms.Form):
+    """Asks for the reason that an order has new dates."""
+
+    note = forms.CharField(
+        label="Reason", help_text="The client reads it.", max_length=500, required=False
+    )
+
+    def __init__(self, data: QueryDict | None = None) -> None:
+        super().__init__(data, auto_id="dates_%s")  # The form that publishes has a note too.

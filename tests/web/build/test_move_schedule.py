@@ -12,10 +12,10 @@ from planner.services.documents.exports import export_key
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option, options_of
 from planner.services.offers.released import released_calendar
-from planner.services.offers.schedule import calendar_of_draft
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
+from planner.services.project_schedule import project_schedule
 from planner.web.build.move import WAVES_PER_PAGE
 from tests.support.builders import a_plan
 from tests.support.exports import rvtools, vm_row
@@ -51,7 +51,9 @@ def days_of(page):
 
 
 def test_waves_of_every_option_fall_within_migration_phase(web, options):
-    phase = next(e for e in calendar_of_draft(options[0]).phases if e.phase.name == "Migration")
+    phase = next(
+        e for e in project_schedule(options[0]).phases.phases if e.phase.name == "Migration"
+    )
 
     first, second = (days_of(open_page(web, row)) for row in options)
 

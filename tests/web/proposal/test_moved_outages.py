@@ -38,8 +38,8 @@ def web(project, sign_in, alice):
 def warnings(web, row):
     overview = web.get(reverse("plan", args=[row.code]))
     step = web.get(reverse("plan-wizard-migration", args=[row.code]))
-    warning = overview.context["outage_warning"]
-    assert warning == step.context["outage_warning"]
+    assert overview.context["date_warnings"] == step.context["date_warnings"]
+    warning = "".join(text for text in overview.context["date_warnings"] if "stop VMs" in text)
     assert warning in overview.text
     assert warning in step.text
     return warning

@@ -15,10 +15,10 @@ from planner.offers.phases import DEPLOYMENT, MIGRATION
 from planner.offers.schema import ESTIMATE, Offer
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import add_option, options_of
-from planner.services.offers.schedule import calendar_of_draft
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.offers.work_estimates import comparable_job
 from planner.services.plans.saving import create_plan
+from planner.services.project_schedule import project_schedule
 from tests.support.builders import example
 from tests.support.offers import TODAY, offer_for
 from tests.support.pages import form_data
@@ -148,7 +148,7 @@ def test_accepted_estimates_follow_the_design_until_they_are_edited(web, team, a
     page = web.get(reverse("plan-proposal", args=[row.code]))
     assert "Deployment: 6 days instead of 3.5" in page.text
     assert form_data(page)["days-3-A"] == ["6"]
-    assert calendar_of_draft(row).end == draft_of(row, alice).prepared.proposal.calendar.end
+    assert project_schedule(row).phases.end == draft_of(row, alice).prepared.proposal.calendar.end
 
     edit(web, row, {"days-3-A": "4"})
     save(row, alice, with_vm_count(10))

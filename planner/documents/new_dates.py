@@ -1,0 +1,127 @@
+"""The notice that gives a client new dates for an order, on a page and as a PDF."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from planner.change_plan.timetable import date_range
+from planner.core.branding import readable_colour
+from planner.core.formatting import date
+from planner.documents.client_answer import NO_SPACES
+from planner.documents.content.blocks import Block, Heading, Section, Table, TableCell, Text
+from planner.documents.content.document import ACCENT, Document, change_texts, clean_texts
+from planner.documents.content.document_info import DocumentInfo
+from planner.documents.proposal.english.date_style import month_first
+from planner.offers.published import OfferedWork
+from planner.offers.schedule import calendar
+from planner.offers.schema import Offer
+
+ORDER_STANDS = (
+    "Your order and its price stand, and there is nothing to sign. These dates replace those in "
+    "the proposal. Please tell us if one does not suit you."
+)
+MAX_ROWS = 20  # on one page, which then omits the tasks that stop no VM
+
+
+class Move(NamedTuple):
+    """A phase or task with other dates. ``outage`` is its effect if it may stop VMs."""
+
+    name: str
+    before: str
+    after: str
+    outage: str = ""
+    is_phase: bool = False
+
+
+def _work(offer: Offer, key: str) -> OfferedWork:
+    return offer.published.work.get(key, OfferedWork()) if offer.published else OfferedWork()
+
+
+def moves(before: Offer, after: Offer, key: str) -> tuple[Move, ...]:
+    """Return what differs between two schedules of the same order, with the phases first."""
+    return (*_moved_phases(before, after), *moved_tasks(before, after, key).values())
+
+
+def _moved_phases(before: Offer, after: Offer) -> Iterator[Move]:
+    for old, new in zip(calendar(before).phases, calendar(after).phases, strict=True):
+        if old.end != new.end:
+            periods = date_range(old.start, old.end), date_range(new.start, new.end)
+            yield Move(new.phase.name, *periods, is_phase=True)
+
+
+def moved_tasks(before: Offer, after: Offer, key: str) -> dict[int, Move]:
+    """Return the tasks with other dates, by their position."""
+    work = _work(after, key)
+    old_tasks, tasks = _work(before, key).tasks, work.tasks
+    outage_dates = {task.when for task in old_tasks if task.may_stop_vms}
+    found = {}
+    for index, task in enumerate(tasks):
+        if len(old_tasks) == len(tasks):
+            former_date = old_tasks[index].when
+            has_moved = former_date != task.when
+        else:  # A later version of Clusterwright plans other tasks, so only the outages compare.
+            former_date, has_moved = "", task.may_stop_vms and task.when not in outage_dates
+        if has_moved:
+            cluster = task.period if work.is_migration else ""
+            name = f"{cluster}: {task.title}" if cluster else task.title
+            outage = task.effect if task.may_stop_vms else ""
+            found[index] = Move(name, former_date, task.when, outage)
+    return found
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DatesNotice:
+    """The dates that were sent on the ISO date ``sent_on``, beside those of the order."""
+
+    client: str
+    order: str
+    sent_on: str
+    reason: str
+    moves: tuple[Move, ...]
+    has_month_first: bool
+
+    @property
+    def text(self) -> str:
+        return ORDER_STANDS if self.moves else "The dates in your order apply again."
+
+
+def notice_document(notice: DatesNotice, info: DocumentInfo) -> Document:
+    def styled(text: str) -> str:
+        return month_first(text) if notice.has_month_first else text
+
+    body: list[Block] = [Text(notice.reason)] if notice.reason else []
+    body.append(Text(notice.text))
+    if notice.moves:
+        body.append(change_texts(_table(notice.moves), styled))
+    document = Document(
+        kind="New dates",
+        title="New dates for your order",
+        subtitle=notice.client,
+        facts=(("Order", styled(notice.order)), ("As of", styled(date(notice.sent_on)))),
+        footer=notice.client,
+        sections=(Section("", "", tuple(body)),),
+        author=info.team,
+        accent=readable_colour(info.accent or ACCENT),
+        logo=info.logo,
+        made_on=notice.sent_on,
+        language="en-US",
+        paper=info.paper,
+    )
+    return clean_texts(document, NO_SPACES)
+
+
+def _table(all_moves: tuple[Move, ...]) -> Table:
+    shown = all_moves
+    if len(shown) > MAX_ROWS:
+        shown = tuple(move for move in all_moves if move.is_phase or move.outage)
+    headings = (
+        Heading("Phase or task", 34, "text"),
+        Heading("In your order", 25, "text"),
+        Heading("Now", 25, "text"),
+        Heading("Outage", 16, "text"),
+    )
+    rows = []
+    for move in shown:
+        rows.append(tuple(map(TableCell, (move.name, move.before, move.after, move.outage))))
+    note = "" if shown == all_moves else "The tasks that stop no VM move with their phases."
+    return Table("", headings, tuple(rows), note=note, dense=True)
