@@ -20,7 +20,7 @@ ORDER_STANDS = (
     "Your order and its price stand, and there is nothing to sign. These dates replace those in "
     "the proposal. Please tell us if one does not suit you."
 )
-MAX_ROWS = 20  # on one page, which then omits the tasks that stop no VM
+MAX_ROWS = 20  # To stay on one page, a longer table omits the tasks that stop no VM.
 
 
 class Move(NamedTuple):

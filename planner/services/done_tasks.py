@@ -79,6 +79,8 @@ def _steps_by_task(row: PlanRow, plan: Plan, change: ChangePlan) -> dict[str, li
     results = []
     for index, stage in enumerate(step_progress(plan, recorded)):
         for progress in stage.tasks:
+            if progress.step and progress.step.is_handover:  # It has a later date than its task.
+                continue
             if plan.is_change:
                 results.append((change.tasks[index].key, progress))
             elif progress.step:

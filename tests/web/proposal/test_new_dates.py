@@ -11,25 +11,31 @@ from django.urls import reverse
 from planner.change_plan import dated_tasks, dating, scheduler
 from planner.core.formatting import date
 from planner.core.paths import with_value
+from planner.documents.proposal.english import migration_work
 from planner.models import Plan as PlanRow, ShareLink
 from planner.offers.offer_json import dumps
+from planner.offers.phases import ASSESSMENT_PHASES
 from planner.schema import TaskEdit
 from planner.services.offers.accepted import accepted_order
 from planner.services.offers.options import save_as_option
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
+from planner.services.plans.today import create_project, plan_change
 from planner.services.project_schedule import project_schedule
 from planner.services.projects.stages import enter_stage, set_closed
 from planner.services.worker import run_batch
 from planner.web.public_links import get_share_link_url
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_dates import SATURDAYS, migration
-from tests.documents.test_installers import designed
+from tests.documents.replacements import SOUND, replacement
+from tests.documents.test_installers import added_node, designed
 from tests.second_week.person import Person
 from tests.services.test_dates_with_progress import on
 from tests.support.orders import WEEK, Order
 from tests.support.pages import form_data
+from tests.support.progress import open_progress
 from tests.support.projects import reloaded, save
+from tests.support.running import running_cluster
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 
@@ -224,6 +230,7 @@ def test_late_work_is_sent_as_the_plan_shows_it(order):
         waves = [task.when for task in tasks(order) if task.kind == "move_vms"]
         assert [move.after for move in order.moves.values() if move.outage] == waves
         assert order.warnings
+        assert not any("Install" in name for name in order.moves)  # That is done.
         shown = order.milestones
         order.send()
         assert_is_settled(order)
@@ -426,3 +433,77 @@ def test_guest_gets_the_milestones_but_nothing_else_of_the_proposal(order, bob):
         assert "Secret party" not in text
         assert "last day" not in text
     assert date(LATE) in guest.get(order.url("plan-documents-progress")).text
+
+
+def test_handover_on_its_own_date_delays_nothing(team, alice):
+    order = Order(
+        create_project(team=team, plan=replacement("new_array"), by=alice), alice
+    ).accept()
+    for task in tasks(order):
+        with on(task.ends_on):
+            progress = open_progress(order.web, order.row)
+            steps = progress.response.context["stages"][task.number - 1].tasks
+            progress.tick(*(each.task.number for each in steps if not each.task.step.is_handover))
+    (handover,) = (task for task in progress.steps if task.step and task.step.is_handover)
+
+    with on(project_schedule(reloaded(order.row)).phases.end):
+        open_progress(order.web, order.row).tick(handover.number)
+
+        assert (order.moves, order.warnings) == ({}, [])
+
+
+def test_change_after_an_accepted_assessment_has_the_dates_of_its_own_draft(team, alice):
+    today = create_project(team=team, plan=running_cluster(**SOUND), by=alice)
+    assessment = Order(today, alice)
+    assessment.revise(phases=tuple(replace(phase, days={"A": 1}) for phase in ASSESSMENT_PHASES))
+    assessment.accept()
+
+    with on("2027-05-03"):
+        change = Order(plan_change(row=reloaded(today), plan=added_node(), by=alice), alice)
+        change.revise(delivery_on="2027-09-01")
+
+        assert change.milestones["Delivery due"] == "1 September 2027"
+
+
+def test_late_delivery_keeps_the_time_that_was_offered_for_a_longer_option(team, alice):
+    plan = migration(window=SATURDAYS)
+    first = create_plan(team=team, plan=plan, by=alice)
+    longer = with_work(plan, edits=(TaskEdit(name="build_cluster", minutes=9600),))
+    save_as_option(row=first, plan=longer, version=1, by=alice, summary="")
+    order = Order(first, alice).accept()
+    offered_end = project_schedule(reloaded(first)).phases.end
+
+    order.enter(delivery_on=DELIVERY + WEEK)
+
+    assert project_schedule(reloaded(first)).phases.end == offered_end + WEEK
+
+
+def test_unsent_draft_gives_no_milestones_once_the_work_has_begun(draft):
+    assert draft.milestones
+
+    draft.finish("prepare")
+
+    assert not draft.milestones
+
+
+def test_undoing_the_acceptance_forgets_the_sent_dates(draft, alice):
+    order = draft.publish()
+    for stage in ("sent", "accepted"):
+        enter_stage(row=reloaded(order.row), stage=stage, by=alice)
+    order.enter(delivery_on=LATE)
+    order.send()
+
+    enter_stage(row=reloaded(order.row), stage="accepted", by=alice, undo=True)
+
+    page = order.get("plan-proposal-send").context
+    assert page["differences"]
+    assert page["sent_dates"] is None
+
+
+def test_waves_that_are_listed_by_month_can_be_sent(draft, monkeypatch):
+    monkeypatch.setattr(migration_work, "MAX_LISTED_WAVES", 1)
+    order = draft.accept()
+
+    order.enter(delivery_on=LATE - WEEK)
+
+    assert any(move.outage for move in order.moves.values())
