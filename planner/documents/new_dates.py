@@ -1,14 +1,22 @@
 """The notice that gives a client new dates for an order, on a page and as a PDF."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from planner.change_plan.timetable import date_range
 from planner.core.branding import readable_colour
 from planner.core.formatting import date
 from planner.documents.client_answer import NO_SPACES
-from planner.documents.content.blocks import Block, Heading, Section, Table, TableCell, Text
+from planner.documents.content.blocks import (
+    Block,
+    Heading,
+    Section,
+    Table,
+    TableCell,
+    Text,
+    make_trimmed_table,
+)
 from planner.documents.content.document import ACCENT, Document, change_texts, clean_texts
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.date_style import month_first
@@ -18,7 +26,7 @@ from planner.offers.schema import Offer
 
 ORDER_STANDS = (
     "Your order and its price stand, and there is nothing to sign. These dates replace those in "
-    "the proposal. Please tell us if one does not suit you."
+    "the proposal and any that we sent before. Please tell us if one does not suit you."
 )
 MAX_ROWS = 20  # To stay on one page, a longer table omits the tasks that stop no VM.
 
@@ -76,13 +84,17 @@ class DatesNotice:
     client: str
     order: str
     sent_on: str
+    ends_on: str
     reason: str
+    contact: str
     moves: tuple[Move, ...]
     has_month_first: bool
 
     @property
     def text(self) -> str:
-        return ORDER_STANDS if self.moves else "The dates in your order apply again."
+        if not self.moves:
+            return "The dates in your order apply again."
+        return f"The project now ends on {date(self.ends_on)}. {ORDER_STANDS}"
 
 
 def notice_document(notice: DatesNotice, info: DocumentInfo) -> Document:
@@ -90,9 +102,11 @@ def notice_document(notice: DatesNotice, info: DocumentInfo) -> Document:
         return month_first(text) if notice.has_month_first else text
 
     body: list[Block] = [Text(notice.reason)] if notice.reason else []
-    body.append(Text(notice.text))
+    body.append(Text(styled(notice.text)))
     if notice.moves:
         body.append(change_texts(_table(notice.moves), styled))
+    if notice.contact:
+        body.append(Text(notice.contact))
     document = Document(
         kind="New dates",
         title="New dates for your order",
@@ -122,6 +136,7 @@ def _table(all_moves: tuple[Move, ...]) -> Table:
     )
     rows = []
     for move in shown:
-        rows.append(tuple(map(TableCell, (move.name, move.before, move.after, move.outage))))
+        name = TableCell(move.name, "strong" if move.is_phase else "text")
+        rows.append((name, *map(TableCell, (move.before, move.after, move.outage))))
     note = "" if shown == all_moves else "The tasks that stop no VM move with their phases."
-    return Table("", headings, tuple(rows), note=note, dense=True)
+    return replace(make_trimmed_table(headings, rows), note=note, dense=True)

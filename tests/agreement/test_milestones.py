@@ -27,7 +27,7 @@ from tests.support.running import running_cluster
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 
-TITLES = ("Order deadline", "Delivery due", "Handover")
+TITLES = ("Hardware order deadline", "Delivery due", "Handover")
 
 
 def _new_cluster(edit):
@@ -154,7 +154,9 @@ def test_milestones_and_installers_agree_before_and_after_a_late_delivery(job, t
 
     document = printed_plan(order)
     offered = milestones_by_output(order, document)
-    offered["proposal"] = from_proposal(proposal, offered["plan"]["Order deadline"]["ends_on"])
+    offered["proposal"] = from_proposal(
+        proposal, offered["plan"]["Hardware order deadline"]["ends_on"]
+    )
     assert_agree(offered, TITLES)
     assert offered["proposal"].keys() == {"Delivery due", "Handover"}
     installers = installers_by_output(order, document, proposal)
@@ -168,7 +170,7 @@ def test_milestones_and_installers_agree_before_and_after_a_late_delivery(job, t
     current = milestones_by_output(order, document)
     assert_agree(current | {"Send": {"Handover": days(order.moves["Handover"].after)}}, TITLES)
     assert current["plan"]["Delivery due"]["ends_on"] == str(late)
-    assert current["plan"]["Order deadline"] == offered["plan"]["Order deadline"]
+    assert current["plan"]["Hardware order deadline"] == offered["plan"]["Hardware order deadline"]
     assert installers_by_output(order, document, proposal) == installers
     order.send()
     assert milestones_by_output(order, printed_plan(order)) == current

@@ -136,6 +136,11 @@ def test_load_balancing_is_paused_when_the_work_on_nodes_begins(make, action):
     assert "already 0" in pause.how
 
 
+def test_client_configures_their_devices_for_an_added_node_but_not_for_more_memory():
+    assert setup_duties(added_node()) == ["switches", "storage"]
+    assert setup_duties(memory_upgrade()) == []
+
+
 def test_load_balancing_is_left_alone_without_a_node_to_drain():
     today = running_cluster(**SOUND)
     plan = more_memory(start_change(replace(today, nodes=today.nodes[:1])))

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from django.urls import reverse
 
-from planner.models import Action, ClientReply, Plan as PlanRow, User
+from planner.models import Action, ClientReply, NewDates, Plan as PlanRow, User
 from planner.models.releases import LARGE_OF_RELEASE
 from planner.services.client_replies import describe_reply
 from planner.services.clients.client_change import change_text, since_client_change
@@ -91,6 +91,9 @@ def _proposals(opened: OpenedPlan) -> Iterator[Event]:
             "" if release.standing == release.Standing.VALID else release.get_standing_display()
         )
         yield Event(release.issued_at, release.issued_by, release.title, url, standing)
+    new_dates = NewDates.objects.filter(release__in=proposals_of(opened.row.proposal_plan))
+    for sent in new_dates.select_related("sent_by").defer("document")[:SHOWN]:
+        yield Event(sent.sent_at, sent.sent_by, "New dates", url, sent.note)
 
 
 def _replies(opened: OpenedPlan) -> Iterator[Event]:

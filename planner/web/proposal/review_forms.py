@@ -77,7 +77,7 @@ class NewDatesForm(forms.Form):
     """Asks for the reason that an order has new dates."""
 
     note = forms.CharField(
-        label="Reason", help_text="The client reads it.", max_length=500, required=False
+        label="Reason (optional)", help_text="The client reads it.", max_length=500, required=False
     )
 
     def __init__(self, data: QueryDict | None = None) -> None:

@@ -142,12 +142,19 @@ def test_second_delay_is_measured_from_the_sent_dates_and_can_be_taken_back(orde
 def test_new_cluster_has_dates_that_follow_the_delivery(team, alice):
     order = Order(create_plan(team=team, plan=designed(), by=alice), alice).accept()
     before = order.milestones
-    assert {"Order deadline", "Delivery due", "Build and test", "Handover"} <= before.keys()
+    assert {
+        "Hardware order deadline",
+        "Delivery due",
+        "Build and test",
+        "Handover",
+    } <= before.keys()
 
     order.enter(delivery_on=LATE)
 
     after = order.milestones
-    assert [title for title in after if after[title] == before[title]] == ["Order deadline"]
+    assert [title for title in after if after[title] == before[title]] == [
+        "Hardware order deadline"
+    ]
     enter_stage(row=reloaded(order.row), stage="ordered", by=alice)
     assert order.moves["Handover"].after == after["Handover"]
     order.send()
