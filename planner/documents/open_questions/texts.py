@@ -42,7 +42,7 @@ class QuestionText:
     words: str
     reason: str = ""
     fields: str = ""  # separated by spaces, such as "Node.vendor Node.model"
-    follow_up: str = ""  # replaces ``words`` once the hardware's model is known
+    follow_up: str = ""  # replaces ``words`` once a device has a model, or the witness share exists
 
 
 def _load_texts() -> dict[str, QuestionText]:

@@ -49,7 +49,7 @@ def test_only_a_removed_test_gets_a_box_above_the_signature():
 @pytest.mark.parametrize("make_plan", [one_kept_host, repair])
 def test_proposal_asks_the_plans_questions_unless_a_user_wrote_some(make_plan):
     plan = make_plan()
-    due = [question.text for question in due_questions(check(plan), "order")]
+    due = [question.text for question in due_questions(check(plan), "order") if question.owner]
 
     assert "How much will the VMs grow?" in due
     assert [asked.question for asked in plan_questions(proposal_of(plan))] == due

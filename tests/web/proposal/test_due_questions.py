@@ -61,7 +61,7 @@ def test_reviewer_sees_the_due_questions_on_send(row, alice, bob):
 
 def test_send_and_order_follow_the_stage_of_the_project(web, row, alice):
     release = release_offer({"A": row}, {"A": row.document}, alice)
-    assert due_on(web, row, "plan-proposal-send") == FOR_PROPOSAL
+    assert due_on(web, row, "plan-proposal-send") == FOR_ORDER  # The others are our own.
 
     release.refresh_from_db()
     accept(release, alice, "A")
