@@ -11,6 +11,7 @@ class Country(NamedTuple):
     tax_name: str = "VAT"
     paper: str = "a4"
     writes_month_first: bool = False
+    second_tax_name: str = ""
 
 
 COUNTRIES = {
@@ -60,12 +61,12 @@ COUNTRIES = {
     "GB": Country("United Kingdom", "GBP"),
     "US": Country("United States", "USD", "sales tax", "letter", writes_month_first=True),
 }
-NEED_A_REGION = ("AU", "CA", "CH", "GB")  # whose national lists lack common holidays
+NEED_A_REGION = ("AU", "CA", "CH", "ES", "GB", "MY")  # whose national lists lack common holidays
 REGIONAL_TAX_NAMES = {
-    **dict.fromkeys(("CA-NB", "CA-NL", "CA-NS", "CA-ON", "CA-PE"), "HST"),
-    **dict.fromkeys(("CA-BC", "CA-SK"), "GST and PST"),
-    "CA-MB": "GST and RST",
-    "CA-QC": "GST and QST",
+    **dict.fromkeys(("CA-NB", "CA-NL", "CA-NS", "CA-ON", "CA-PE"), ("HST", "")),
+    **dict.fromkeys(("CA-BC", "CA-SK"), ("GST", "PST")),
+    "CA-MB": ("GST", "RST"),
+    "CA-QC": ("GST", "QST"),
 }
 
 
@@ -73,8 +74,14 @@ def country_of(code: str) -> Country | None:
     """Return the conventions of a country or region, such as ``NL`` or ``CA-ON``."""
     country = COUNTRIES.get(code.partition("-")[0])
     if country and code in REGIONAL_TAX_NAMES:
-        return country._replace(tax_name=REGIONAL_TAX_NAMES[code])
+        first, second = REGIONAL_TAX_NAMES[code]
+        return country._replace(tax_name=first, second_tax_name=second)
     return country
+
+
+def has_two_taxes(code: str) -> bool:
+    country = country_of(code)
+    return bool(country and country.second_tax_name)
 
 
 def country_choices() -> list[tuple[str, str]]:

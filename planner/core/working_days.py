@@ -7,9 +7,12 @@ from datetime import date, timedelta
 
 from planner.core.public_holidays import public_holidays, region_fault
 from planner.schema import ClosedDates, OwnWork
+from planner.schema.work import MAX_CLOSED_DATES
 
 DAY = timedelta(days=1)
 FRIDAY, SATURDAY = 4, 5
+NO_REASON = "Closed"  # Every closed period needs a name of its own.
+DEFAULT_NAMES = {NO_REASON, *(f"{NO_REASON} ({number + 1})" for number in range(MAX_CLOSED_DATES))}
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,6 +60,10 @@ def working_days(*works: OwnWork) -> WorkingDays:
     regions = {work.holidays for work in works if work.holidays and not region_fault(work.holidays)}
     periods = (closed_period(closed) for work in works for closed in work.closed)
     return WorkingDays(_merged(periods), tuple(sorted(regions)))
+
+
+def reason_of(period: ClosedDates) -> str:
+    return "" if period.name in DEFAULT_NAMES else period.name
 
 
 def closed_period(closed: ClosedDates) -> tuple[date, date]:

@@ -39,6 +39,13 @@ CONTRADICTED_BY: dict[Clause | None, str] = {
     Clause.NO_MIGRATION: rf"^services: .*{VM_MIGRATION.pattern}",
     Clause.NO_APPLICATIONS: r"^services: .*(application|data transfer|SQL|exchange|sharepoint)",
 }
+# These only prompt the warning, so that no stored offer loses an exclusion because of them.
+SUSPECTED_BY = CONTRADICTED_BY | {
+    Clause.NO_OPERATIONS: (
+        rf"{CONTRADICTED_BY[Clause.NO_OPERATIONS]}|facilit(y|ies) management|"
+        r"^(?!hardware: |licences: |.*(hardware|vendor|manufacturer)).*support (agreement|contract)"
+    ),
+}
 
 
 @dataclass(frozen=True, slots=True)

@@ -40,19 +40,13 @@ def test_discount_is_unknown_while_price_is_missing():
     assert (discount(offer, "A"), total(offer, "A")) == (None, None)
 
 
-def test_cost_comparison_uses_discounted_prices():
-    hardware, _, annual = move_costs(OFFER, Migration(years=(1,)))
-
-    assert (hardware.amounts_cents, annual.amounts_cents) == ((0, 9_004), (0, 900))
-
-
 def test_servers_that_are_replaced_anyway_get_the_discount_on_both_sides():
     server = replace(line("hardware", 10_000), piece=Piece(kind="server"))
     offer = replace(OFFER, prices=(server,))
 
-    (hardware,) = move_costs(offer, Migration(years=(1,), replaces_hosts=True))
+    costs = move_costs(offer, Migration(years=(1,), replaces_hosts=True))
 
-    assert hardware.amounts_cents == (9_000, 9_000)
+    assert [cost.amounts_cents for cost in costs] == [(10_000, 10_000), (-1_000, -1_000)]
 
 
 def test_discount_is_stored_only_when_set_and_cannot_exceed_price():
@@ -91,7 +85,8 @@ def test_discount_on_one_group_leaves_the_others(group, hardware, licenses):
 
     assert discounted_sums(offer, "A") == {"hardware": hardware, "licences": licenses}
     assert total(offer, "A") == hardware + licenses == 15_010 - discount(offer, "A")
-    assert compared == [hardware, licenses, 900]
+    assert compared[:2] == [10_005, 5_005]
+    assert sum(compared) == hardware + licenses + 900
 
 
 def test_workbook_calculates_the_discount_from_the_lines_of_its_group():

@@ -12,9 +12,9 @@ from planner.services.company import company_of
 from planner.services.offer_defaults import (
     PRICE_LIST,
     known_day_rates,
-    suggested_tax_name,
     with_known_prices,
 )
+from planner.services.offers.tax_defaults import suggested_tax_name
 from planner.services.offers.work_estimates import EARLIER_PROPOSAL
 
 

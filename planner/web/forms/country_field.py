@@ -2,13 +2,16 @@
 
 from django import forms
 
-from planner.core.countries import country_choices
+from planner.core.countries import COUNTRIES, NEED_A_REGION, country_choices
 
 
 def country_field(initial: str = "") -> forms.ChoiceField:
+    choices = [("", "Not set"), *country_choices()]
+    if initial in NEED_A_REGION:  # It was stored before the country had a list of regions.
+        choices.insert(1, (initial, COUNTRIES[initial].name))
     return forms.ChoiceField(
         label="Your country",
-        choices=[("", "Not set"), *country_choices()],
+        choices=choices,
         initial=initial,
         required=False,
         widget=forms.Select({"class": "form-select"}),

@@ -11,6 +11,8 @@ TERMS = {
     "payment_days": "payment",
     "vat_percent": "tax",
     "taxes_only_goods": "tax",
+    "second_tax_percent": "tax",
+    "second_tax_on": "tax",
     "hardware_support_years": "hardware support",
     "support": "support",
     "liability": "liability",

@@ -8,13 +8,11 @@ from django import forms
 from django.http import QueryDict
 
 from planner.core.formatting import date
+from planner.core.working_days import NO_REASON, reason_of
 from planner.schema import ClosedDates
-from planner.schema.work import MAX_CLOSED_DATES
 from planner.web.forms.planned_day import PlannedDayField
 from planner.web.own_work import MAX_TITLE_LENGTH, line_field
 
-NO_REASON = "Closed"  # Every period needs a name of its own.
-DEFAULT_NAMES = {NO_REASON, *(f"{NO_REASON} ({number + 1})" for number in range(MAX_CLOSED_DATES))}
 BOTH_EDITED = "You both changed a closed period, so remove the row that no longer applies."
 
 
@@ -49,10 +47,6 @@ def stored_rows(periods: Iterable[ClosedDates]) -> list[PeriodTexts]:
         PeriodTexts(period.first_day, period.last_day or "", reason_of(period))
         for period in periods
     ]
-
-
-def reason_of(period: ClosedDates) -> str:
-    return "" if period.name in DEFAULT_NAMES else period.name
 
 
 def posted_rows(data: QueryDict) -> list[PeriodTexts]:

@@ -7,9 +7,8 @@ from typing import NamedTuple
 from planner.change_plan.timetable import date_range
 from planner.core.maintenance_window import weekday_numbers
 from planner.core.public_holidays import public_holidays
-from planner.core.working_days import DAY, SATURDAY, closed_period, working_days
+from planner.core.working_days import DAY, SATURDAY, closed_period, reason_of, working_days
 from planner.schema import ClosedDates, OwnWork
-from planner.web.wizard.closed_periods import reason_of
 
 MIN_MONTHS = 2
 MAX_MONTHS = 6

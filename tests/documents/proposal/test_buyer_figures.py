@@ -180,9 +180,9 @@ def test_network_ports_are_described_only_if_all_servers_have_the_same():
 def test_pool_capacity_is_given_both_raw_and_usable():
     text = whole(sections(example("s2d-4node-2022")))
 
-    sizes = r"size of ([\d.]+) TB. With redundancy, they use about ([\d.]+) TB of the ([\d.]+) TB"
-    usable, required, raw = map(float, re.search(sizes, text).groups())
-    assert usable * 2 <= required <= raw
+    sizes = r"drives hold ([\d.]+) TB, which leaves ([\d.]+) TB of usable capacity"
+    raw, usable = map(float, re.search(sizes, text).groups())
+    assert raw / 4 < usable < raw / 2
 
 
 def test_passed_and_open_checks_are_not_presented_as_all_checks():

@@ -8,16 +8,18 @@ from planner.analysis.placement.tolerance import placement_tolerance
 from planner.cli.capacity import capacity_lines
 from planner.documents.proposal.english.prices import prices
 from planner.documents.proposal.english.standard_texts import TEXTS
+from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.preparation import prepare
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.schema import Contact, Option, Provider
+from planner.rules import check
 from planner.schema import RecoveryGroup, Requirement
 from planner.sizing import quick_start
 from tests.documents.conftest import example
 from tests.documents.proposal.test_buyer_figures import whole
 from tests.documents.proposal.test_promises import INFO, sections, sixty_vms, text_of
-from tests.support.offers import offer_for
+from tests.support.offers import TODAY, offer_for
 
 PLAN = example("iscsi-2node-2025")
 
@@ -99,7 +101,7 @@ def test_volumes_for_the_vms_exclude_the_witness_and_the_spare_disk():
     assert sizes["csv"] < 1000
     assert min(sizes.values()) > 0
 
-    assert f"have a total capacity of {sizes['csv']:g} GiB" in whole(sections(plan))
+    assert Facts(plan, check(plan), TODAY, TODAY).volumes_gib == sizes["csv"]
 
 
 def test_hardware_without_a_model_is_not_called_certified():

@@ -60,7 +60,7 @@ def test_schedule_names_the_closed_periods(holidays, sentence):
 
     text = text_of(*sections(plan)["Project plan"])
 
-    periods = "on the days when you are closed (11 to 19 March 2027 and 1 April 2027)"
+    periods = "on these days: 11 to 19 March 2027 (Stocktaking) and 1 April 2027 (Outing)"
     assert sentence.format(periods) in text
 
 

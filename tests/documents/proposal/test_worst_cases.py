@@ -85,18 +85,6 @@ def test_growth_is_promised_only_for_the_option_that_holds_it_with_one_server_do
     assert "option B could not run all VMs" in text_of(*found[""])
 
 
-def test_options_with_the_same_volumes_show_the_same_storage_size():
-    plans = {"A": sixty_vms(), "B": sixty_vms(storage="iSCSI, 60 TB")}
-    storage = replace(plans["B"].storage, volumes=plans["A"].storage.volumes)
-
-    _, table, *_ = sections(plans | {"B": replace(plans["B"], storage=storage)})[
-        "Comparison of options"
-    ]
-
-    (row,) = (each for each in table.rows if each[0].text == "Storage for VMs")
-    assert row[1].text.endswith("TB")
-
-
 def test_open_storage_failover_is_named_on_the_first_page_and_as_a_question():
     found = sections(with_arrays(example("fc-8node-2025"), automatic_failover=None))
 

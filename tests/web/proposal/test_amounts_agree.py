@@ -103,6 +103,12 @@ def random_offer(seed, plans, **changes):
     if seed % 3 == 1:  # The larger amounts exceed what is discounted.
         discount_cents = chance.choice((150_000, cents(), 1_000 * cents()))
         offer = replace(offer, discount_percent=None, discount_cents=discount_cents)
+    if seed % 5 == 0:
+        second_on = "everything" if offer.tax_on == "goods" else "goods"
+        second = {"second_tax_percent": chance.choice((7, 9.975)), "second_tax_on": second_on}
+        offer = replace(offer, second_tax_name="PST", **second)
+    elif seed % 7 == 3:
+        offer = replace(offer, vat_percent=0)
     if seed % 4 >= 2:
         offer = replace(offer, labor_unit="hour", day_rate_cents=8 * chance.randint(1, 30_000))
     return replace(offer, **changes)
@@ -149,10 +155,21 @@ class Bill:
         self.net = self.after_discount(GROUPS)
         self.discount = sum(self.amounts) - self.net
         goods = self.after_discount(("hardware", "licences"))
-        self.tax = share_of(goods if offer.tax_on == "goods" else self.net, offer.vat_percent)
-        self.gross = self.net + self.tax
+        entered = (
+            (offer.tax_name, offer.vat_percent, offer.tax_on),
+            (offer.second_tax_name, offer.second_tax_percent, offer.second_tax_on),
+        )
+        self.rates = [(name, percent, scope) for name, percent, scope in entered if percent]
+        self.taxes = [
+            share_of(goods if scope == "goods" else self.net, percent)
+            for _, percent, scope in self.rates
+        ]
+        self.gross = self.net + sum(self.taxes)
+        self.names = " and ".join(name for name, _, _ in self.rates)
+        self.excluding = f" excluding {self.names}" if self.names else ""
         self.payments = self._payments(self.net, goods)
-        self.gross_payments = self._payments(self.gross, goods + share_of(goods, offer.vat_percent))
+        tax_on_goods = sum(share_of(goods, percent) for _, percent, _ in self.rates)
+        self.gross_payments = self._payments(self.gross, goods + tax_on_goods)
         (patching,) = (line for line in offer.prices if line.period == "month")
         self.monthly = rounded(
             exact(patching.unit_price_cents) / 100 * exact(patching.quantity[key])
@@ -168,13 +185,15 @@ class Bill:
         if self.offer.discount_cents:
             basis = self._discounted_sum(GROUPS)
             deducted = min(basis, exact(self.offer.discount_cents) / 100)
-            return self._sum(groups) - rounded(reduced * deducted / basis)
-        return self._sum(groups) - share_of(reduced, self.offer.discount_percent)
+            return self.sum_of(groups) - rounded(reduced * deducted / basis)
+        return self.sum_of(groups) - share_of(reduced, self.offer.discount_percent)
 
     def _discounted_sum(self, groups):
-        return self._sum([group for group in groups if self.offer.discount_group in (None, group)])
+        return self.sum_of(
+            [group for group in groups if self.offer.discount_group in (None, group)]
+        )
 
-    def _sum(self, groups):
+    def sum_of(self, groups):
         return sum(amount for group, _, amount in self.lines if group in groups)
 
 
@@ -209,13 +228,17 @@ def assert_workbook_agrees(data, *bills):
     formulas, results = sheet(data)
     for bill, column in zip(bills, list(results.columns)[-len(bills) :], strict=True):
         discount = [-bill.discount] if bill.discount else []
-        expected = [*bill.amounts, *discount, bill.net, bill.tax, bill.gross]
+        expected = [*bill.amounts, *discount, bill.net, *bill.taxes]
+        expected += [bill.gross] if bill.taxes else []
         cells = column[1 : len(expected) + 1]
         assert [exact(cell.value) for cell in cells] == expected
         assert [evaluate(formulas, cell.coordinate) for cell in cells] == expected
-        label = formulas.cell(cells[-2].row, 2)
-        assert label.data_type == "s"
-        assert f"{bill.offer.tax_name} {bill.offer.vat_percent}%".lower() in label.value.lower()
+        for (name, percent, _), cell in zip(
+            bill.rates, cells[-1 - len(bill.rates) :], strict=False
+        ):
+            label = formulas.cell(cell.row, 2)
+            assert label.data_type == "s"
+            assert f"{name} {percent}%".lower() in label.value.lower()
 
 
 def assert_workbook_omits_vat(data):
@@ -240,14 +263,14 @@ def price_table(bill):
         percent = bill.offer.discount_percent
         yield f"Discount ({percent}%" if percent else "Discount"
         yield f" \N{MINUS SIGN}{bill.discount:,} "
-    yield f"Total excluding {bill.offer.tax_name} {bill.net:,} "
-    scope = " on hardware and licenses" if bill.offer.tax_on == "goods" else ""
-    yield f"({bill.offer.vat_percent}%{scope}) {bill.tax:,} "
-    yield f"Total including {bill.offer.tax_name} {bill.gross:,} "
+    yield f"Total{bill.excluding} {bill.net:,} "
+    for (_, percent, scope), tax in zip(bill.rates, bill.taxes, strict=True):
+        yield f"({percent}%{' on hardware and licenses' if scope == 'goods' else ''}) {tax:,} "
+    if bill.taxes:
+        yield f"Total including {bill.names} {bill.gross:,} "
 
 
 def assert_proposal_agrees(text, bill, *, has_order_form=True):
-    tax = bill.offer.tax_name
     payments = zip(bill.offer.payments, bill.gross_payments, bill.payments, strict=True)
     assert_says(
         text,
@@ -260,11 +283,12 @@ def assert_proposal_agrees(text, bill, *, has_order_form=True):
         f" per month {bill.monthly:,} ",
     )
     if has_order_form:
-        assert_says(
-            text,
-            f"USD {bill.tax:,} Total including {tax} USD {bill.gross:,} ",
-            f"Monthly costs, excluding {tax} USD {bill.monthly:,} ",
-        )
+        monthly = f"Monthly costs,{bill.excluding}" if bill.taxes else "Monthly costs"
+        assert_says(text, f"Total{bill.excluding} USD {bill.net:,} ")
+        assert_says(text, f"{monthly} USD {bill.monthly:,} ")
+    if has_order_form and bill.taxes:
+        assert_says(text, *(f") USD {tax:,} " for tax in bill.taxes))
+        assert_says(text, f"Total including {bill.names} USD {bill.gross:,} ")
 
 
 def migration_proposal(seed, keys="A", **changes):
@@ -332,7 +356,7 @@ def test_cost_comparison_adds_up_to_the_total():
     assert differences == {}
 
 
-@pytest.mark.parametrize(("seed", "name"), [(1, "sales tax"), (2, MARKUP)])
+@pytest.mark.parametrize(("seed", "name"), [(5, "sales tax"), (2, MARKUP), (3, "GST")])
 def test_word_and_excel_agree_and_keep_the_tax_name_as_text(seed, name):
     offer, prepared = migration_proposal(seed, tax_name=name)
 
@@ -407,15 +431,19 @@ def assert_editor_agrees(response, bill):
         return [Decimal(number[0].replace(",", "")) for number in numbers if number]
 
     assert set(bill.amounts) <= set(amounts("sum"))
-    totals = [amounts(name) for name in ("discount", "total", "vat", "gross")]
-    assert totals == [[bill.discount], [bill.net], [bill.tax], [bill.gross]]
+    totals = [amounts(name) for name in ("discount", "total", "gross")]
+    assert totals == [[bill.discount], [bill.net], [bill.gross]]
+    assert [cents for cents in amounts("vat") + amounts("second-tax") if cents] == bill.taxes
 
 
 @pytest.mark.django_db
 @pytest.mark.parametrize(
-    ("seed", "name", "scope"), [(10, "sales tax", "goods"), (5, MARKUP, "everything")]
+    ("seed", "name", "scope", "rate"),
+    [(10, "sales tax", "goods", 8.875), (5, MARKUP, "everything", 8.875), (4, "GST", "goods", 0)],
 )
-def test_pages_agree_from_the_editor_to_the_order(web, client, team, alice, seed, name, scope):
+def test_pages_agree_from_the_editor_to_the_order(
+    web, client, team, alice, seed, name, scope, rate
+):
     def url(page):
         return reverse(f"plan-{page}", args=[row.code])
 
@@ -430,7 +458,7 @@ def test_pages_agree_from_the_editor_to_the_order(web, client, team, alice, seed
     offer = random_offer(seed, {"A": row.document}, options=options_of(row), tax_name=None)
     offer = replace(offer, offered_on=None, valid_until=None, start_on=None)
     create_offer(row=row, offer=offer, by=alice)
-    typed = {"tax_name": name, "tax_on": scope, "vat_percent": 8.875}
+    typed = {"tax_name": name, "tax_on": scope, "vat_percent": rate}
     if not offer.discount_cents:
         typed["discount_percent"] = 2.5
     bill = Bill(replace(offer, **typed))
@@ -442,12 +470,12 @@ def test_pages_agree_from_the_editor_to_the_order(web, client, team, alice, seed
     assert "VAT" not in re.findall(r"\w+", editor.text)  # The page holds all of the tabs.
     assert_says(text_of(editor.text))
     assert_proposal_agrees(text_of(editor.context["pages"]), bill)
-    assert_says(read(url("proposal-send")), f"Price excluding {name}", f"USD {bill.net:,}")
+    assert_says(read(url("proposal-send")), f"Price{bill.excluding}", f"USD {bill.net:,}")
     assert_workbook_agrees(web.get(url("proposal-prices")).content, bill)
     costs = read(url("proposal-costs"))
-    assert_says(costs, f"Total cost in USD, excluding {name}")
+    assert_says(costs, f"Total cost in USD,{bill.excluding}" if rate else "Total cost in USD ")
     for group, title in zip(GROUPS, ("Hardware", "Licenses", "Services"), strict=True):
-        assert_says(costs, f"{title} 0 {rounded(bill.after_discount([group]), 0):,} ")
+        assert_says(costs, f"{title} 0 {rounded(bill.sum_of([group]), 0):,} ")
 
     published = offer_to_publish(draft_of(row, alice).prepared.proposal)
     stored = current_offer(row)

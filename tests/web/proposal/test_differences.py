@@ -231,6 +231,18 @@ def test_accepting_another_option_and_saving_the_same_comparison_is_no_differenc
         assert "migration" in project.differences
 
 
+def test_comparison_whose_price_rows_an_upgrade_changed_is_no_difference(project, monkeypatch):
+    project.revise(discount_percent=10)
+    with monkeypatch.context() as earlier_version:
+        earlier_version.setattr("planner.offers.move_costs.DISCOUNT", "Rebate")
+        project.publish()
+
+    with on("2027-01-03"):
+        project.quote_renewal("90,000")
+
+        assert project.differences == ()
+
+
 def test_second_request_for_approval_names_what_differs_from_the_approved_draft(project, bob):
     Membership.objects.filter(user=bob).update(role=Role.REVIEWER)
     reviewer, url = Person(bob).browser, project.url("plan-proposal-send")

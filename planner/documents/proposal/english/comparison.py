@@ -35,7 +35,7 @@ from planner.documents.proposal.english.words import (
 )
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failure_lines import FailureLine
-from planner.documents.proposal.headroom import Usage
+from planner.documents.proposal.headroom import ClusterLoad, Usage
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.pieces import has_pool
 from planner.offers.prices import annual_total
@@ -116,7 +116,9 @@ def _differences(proposal: Proposal, rows: Sequence[Row]) -> Table:
 
 def _design_rows(proposal: Proposal) -> Iterator[Row]:
     options = [proposal.facts[key] for key in proposal.offer.keys]
-    volume_sizes = [facts.volumes_gib for facts in options]
+    storage, sizes = "Usable storage capacity", [facts.usable_gib for facts in options]
+    if options[0].states_volumes:
+        storage, sizes = "Storage for VMs", [facts.volumes_gib for facts in options]
     kept = [offered_work(proposal, key).kept_hosts for key in proposal.offer.keys]
     texts_by_label = {
         "When to choose": [sentence(purpose(option)) for option in proposal.offer.options],
@@ -130,7 +132,7 @@ def _design_rows(proposal: Proposal) -> Iterator[Row]:
         "Configuration": [configuration(facts) for facts in options],
         "Operating system": [_operating_systems(facts) for facts in options],
         "Total memory": [_memory(facts) for facts in options],
-        "Storage for VMs": [storage_size(gib) if gib else "" for gib in volume_sizes],
+        storage: [storage_size(gib) if gib else "" for gib in sizes],
         "Load with one server down": list(_loads(options)),
         "Capacity": [capacity(facts) for facts in options],
     }
@@ -236,6 +238,8 @@ def _memory(facts: Facts) -> str:
 def _loads(facts: Sequence[Facts]) -> Iterator[str]:
     """Yield each option's load with one server down, for every resource that limits an option."""
     loads = [option.load_with(servers_down=1) for option in facts]
+    if len({option.eased.capacity.growth for option in facts}) > 1 and not facts[0].states_volumes:
+        loads = [load and _today(load) for load in loads]  # Other growth would distort them.
     limiting_resources = {
         "cpu" if load.cpu and load.cpu.grown > load.memory.grown else "memory"
         for load in loads
@@ -248,6 +252,11 @@ def _loads(facts: Sequence[Facts]) -> Iterator[str]:
         if load and load.cpu and "cpu" in limiting_resources:
             parts.append(_load("CPU capacity", load.cpu))
         yield "; ".join(parts)
+
+
+def _today(load: ClusterLoad) -> ClusterLoad:
+    cpu = load.cpu and replace(load.cpu, grown=load.cpu.today)
+    return replace(load, memory=replace(load.memory, grown=load.memory.today), cpu=cpu)
 
 
 def _load(name: str, usage: Usage) -> str:

@@ -135,11 +135,14 @@ def _cpu_limit_note(facts: Facts) -> str:
 
 
 def _storage_note(facts: Facts) -> str:
-    """Compare the size of the virtual disks with that of the volumes, if both are known."""
-    if not facts.disks_gib or not facts.volumes_gib:
+    """Compare the size of the virtual disks with that of the storage, if both are known."""
+    size_gib, subject = facts.usable_gib, "The storage has a usable capacity"
+    if facts.states_volumes:
+        size_gib, subject = facts.volumes_gib, "The volumes for your VMs have a total capacity"
+    if not (facts.disks_gib and size_gib):
         return ""
     text = (
-        f"The volumes for your VMs have a total capacity of {storage_size(facts.volumes_gib)}. "
+        f"{subject} of {storage_size(size_gib)}. "
         f"Your virtual disks add up to {storage_size(facts.disks_gib)}"
     )
     _, _, added = facts.eased.capacity.growth
