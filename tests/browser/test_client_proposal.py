@@ -53,7 +53,7 @@ def test_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
     page.locator("#total-A .sum", has_not_text="Not priced").wait_for()  # updates live
     total = page.locator("#total-A .sum").inner_text()
     pages = page.frame_locator("#pages")
-    pages.get_by_text("Fixed price excluding VAT").wait_for()
+    pages.get_by_text("Price excluding VAT").wait_for()
     press(page, page.get_by_role("button", name="Save", exact=True))
     assert page.locator("#total-A .sum").inner_text() == total
     assert violations(page) == []
