@@ -61,7 +61,7 @@ def test_documents_follow_the_draft_until_a_proposal_is_published(option, alice)
     assert export_key(option, option.version) != key
 
     stored.revisions.all().delete()  # The release below numbers its own revision.
-    release_offer({"A": option.proposal_plan}, {"A": now(option)}, alice, start_on="2090-05-08")
+    release_offer({"A": option}, {"A": now(option)}, alice, start_on="2090-05-08")
     assert printed_start() == "2090-05-08"
 
 

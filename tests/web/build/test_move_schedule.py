@@ -92,7 +92,7 @@ def test_option_migrates_imported_vms_on_dates_that_client_was_promised(web, tea
     first.refresh_from_db()
     delayed = replace(snapshot(first), work=OwnWork(window=window))
     save_plan(row=first, plan=delayed, version=first.version, by=alice)
-    assert "after the completion date in the proposal" in open_page(web, first).text
+    assert "The project now ends on" in open_page(web, first).text
 
 
 def test_build_documents_are_created_again_when_schedule_changes(options, alice):
