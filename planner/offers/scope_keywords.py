@@ -43,7 +43,7 @@ CONTRADICTED_BY: dict[Clause | None, str] = {
 SUSPECTED_BY = CONTRADICTED_BY | {
     Clause.NO_OPERATIONS: (
         rf"{CONTRADICTED_BY[Clause.NO_OPERATIONS]}|facilit(y|ies) management|"
-        r"^(?!hardware: |licences: |.*(hardware|vendor|manufacturer)).*support (agreement|contract)"
+        r"^(?!hardware: |licen|.*(hardware|vendor|manufacturer)).*support (agreement|contract)"
     ),
 }
 
