@@ -76,7 +76,7 @@ def test_price_table_that_fills_its_page_leaves_no_orphan_page(setter):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("paper", "height", "pages"), [("a4", 842, 8), ("letter", 792, 8)])
+@pytest.mark.parametrize(("paper", "height", "pages"), [("a4", 842, 7), ("letter", 792, 7)])
 def test_proposal_with_two_options_stays_short(setter, paper, height, pages):
     plans = {"A": quick_start({}), "B": quick_start({"nodes": 3, "storage": "S2D"})}
     info = replace(INFO, paper=paper)
