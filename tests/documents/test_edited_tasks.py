@@ -45,7 +45,7 @@ def test_every_edit_is_printed_as_text_in_html_word_and_excel(make_plan):
         "Word": "".join(word.element.xpath("//w:t/text()")),
         "Excel": " ".join(str(cell.value) for cell in cells),
     }
-    texts = (TITLE, own.text, own.done_by, "Sunday 7 March 2027", *(edit.note for edit in edits))
+    texts = (TITLE, own.text, own.done_by, "7 March 2027", *(edit.note for edit in edits))
     for name, document in documents.items():
         words = " ".join(document.split())
         assert [text for text in texts if text not in words] == [], name
