@@ -188,7 +188,7 @@ def two_options(hand: Hand, run_worker: Callable[[], object] = lambda: None) -> 
 
 def open_second_plan(hand: Hand) -> None:
     with hand.page.expect_navigation():
-        hand.page.get_by_role("link", name=f"for {SECOND['Client']}").click()
+        hand.page.get_by_role("link", name=SECOND["Client"]).click()
 
 
 def change_of_design(hand: Hand) -> None:
