@@ -9,6 +9,7 @@ from typing import Any
 
 from planner.change_plan import change_plan
 from planner.change_plan.guesses import OpenGuess, open_guesses
+from planner.change_plan.guesses.headroom import with_headroom
 from planner.core.faults import check_choice
 from planner.core.health import describe_fault, remedy_for, serious_faults
 from planner.core.pending_purchases import with_marks
@@ -104,7 +105,8 @@ class Recommendation:
     @property
     def guesses(self) -> tuple[OpenGuess, ...]:
         """Return the guesses on which the price and the downtime of the changes depend."""
-        return open_guesses(self._after.plan)
+        plan = self._after.plan
+        return with_headroom(open_guesses(plan), plan, self.report.eased)
 
     @property
     def further_guesses(self) -> list[OpenGuess]:

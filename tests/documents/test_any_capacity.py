@@ -3,6 +3,7 @@
 from hypothesis import strategies as st
 
 from planner.documents.chapters import capacity, failures, growth, licenses, memory
+from planner.rules import check
 from planner.web.analysis.capacity_answer import capacity_answer
 from tests.support.any_plan import BENT, INVENTED, for_any
 
@@ -20,7 +21,7 @@ def told(plan):
     capacity.processor_table(plan)
     capacity.side_by_side(plan)
     list(capacity.undecided_fields(plan))
-    for meter in capacity_answer(plan).meters:
+    for meter in capacity_answer(check(plan)).meters:
         assert not meter.is_known or all((*meter.shares, *meter.widths, *meter.amounts))
     if sum(vm.count for vm in plan.vms) <= SMALL:
         assert failures.restart_blocks(plan)

@@ -11,6 +11,7 @@ from planner.documents.chapters.growth import years
 from planner.documents.proposal.english.pieces import price_name
 from planner.documents.proposal.english.stored_prices import is_name_of
 from planner.offers.schema import Piece
+from planner.rules import check
 from planner.sizing import quick_start
 from planner.sizing.restarts import restarts
 from planner.web.analysis.capacity_answer import capacity_answer
@@ -56,7 +57,7 @@ def test_usable_capacity_of_each_option_reads_the_same_on_every_page(web, team, 
 
 def test_capacity_meters_match_growth_forecast():
     plan = quick_start({"vms": "100 x 2/64/400"})
-    memory, _, storage = capacity_answer(plan).meters
+    memory, _, storage = capacity_answer(check(plan)).meters
     rows = {row[0].text.split()[0]: [cell.text for cell in row] for row in years(plan).rows}
 
     for meter, row in ((memory, rows["Memory"]), (storage, rows["Space"])):
@@ -69,5 +70,5 @@ def test_failure_chart_tells_fullest_node_from_total_on_capacity_page():
 
     text = failure_chart(next(iter(restarts(plan))), plan)
 
-    total = capacity_answer(plan).meters[0].shares[1]
+    total = capacity_answer(check(plan)).meters[0].shares[1]
     assert re.search(rf"the fullest node is \d+% full, and the VMs need {total} of", text)

@@ -1,7 +1,6 @@
 """Words the guesses about servers, VMs and storage. Each is "" if nothing depends on it."""
 
 from planner.analysis.capacity.array_space import volumes_by_array
-from planner.analysis.capacity.guessed_demands import eased
 from planner.analysis.capacity.owned_licenses import cores_for_growth
 from planner.analysis.connections.storage_paths import paths_to
 from planner.analysis.failures.room_conditions import assumes_internet_lines
@@ -81,22 +80,20 @@ def growth(situation: Situation) -> str:
     reserve = situation.target.capacity.growth_percent
     if not reserve or not has_assumed_growth(situation.target):
         return ""
-    cores = cores_for_growth(situation.target)
-    licenses = f"accounts for {number(cores)} of the core licenses"
-    room = eased(situation.target).capacity.growth
-    if room == situation.target.capacity.growth:
-        text = f"The VMs need headroom for {percent(reserve)} growth"
-        return f"{text}, which {licenses}." if cores else f"{text}."
-    limit = f"by at most {percent(min(room))}" if min(room) else "little or not at all"
-    text = f"The VMs will grow {limit}."
-    return f"{text} Growth of {percent(reserve)} {licenses}." if cores else text
+    text = f"The VMs need headroom for {percent(reserve)} growth."
+    return text + growth_licenses(situation.target)
+
+
+def growth_licenses(plan: Plan) -> str:
+    """Return a further sentence if licenses are bought for the growth, or else ""."""
+    cores = cores_for_growth(plan)
+    return f" The growth accounts for {number(cores)} of the core licenses." if cores else ""
 
 
 def vcpu_ratio(situation: Situation) -> str:
     ratio = situation.target.capacity.vcpus_per_core_limit
     if not ratio or ratio != situation.today.capacity.vcpus_per_core_limit:
         return ""
-    ratio = eased(situation.target).capacity.vcpus_per_core_limit or ratio
     return f"The VMs need one physical core for every {number(ratio)} vCPUs."
 
 

@@ -6,7 +6,6 @@ from functools import partial
 from typing import Literal
 
 from planner.analysis.capacity.array_space import array_spaces
-from planner.analysis.capacity.guessed_demands import eased, with_limit
 from planner.analysis.capacity.nodes_down import (
     NodesDown,
     capacity_by_nodes_down,
@@ -17,6 +16,7 @@ from planner.analysis.capacity.volume_space import VolumeSpace, unplaced_spaces,
 from planner.analysis.failures.explanations import LIMITS
 from planner.analysis.placement.site_loss import worst_site_loss
 from planner.analysis.placement.tolerance import placement_tolerance
+from planner.change_plan.guesses.headroom import headroom_statements
 from planner.core.formatting import (
     format_rounded,
     percent,
@@ -31,7 +31,7 @@ from planner.core.vms import total_load
 from planner.documents.chapters.capacity import pool_warning
 from planner.documents.chapters.growth import growth_answer
 from planner.documents.chapters.site_capacity import site_answer
-from planner.documents.open_questions.headroom import headroom_statements
+from planner.rules import Report
 
 Outcome = Literal["pass", "warn", "fail", "unknown"]
 
@@ -100,9 +100,9 @@ class CapacityAnswer:
     meters: tuple[Meter, ...] = ()
 
 
-def capacity_answer(stored: Plan, eased_plan: Plan | None = None) -> CapacityAnswer:
+def capacity_answer(report: Report) -> CapacityAnswer:
     """Say whether the VMs fit after the node failures that the plan must tolerate."""
-    plan = eased_plan or eased(stored)
+    stored, plan = report.plan, report.eased
     tolerated = plan.capacity.node_failures_to_tolerate
     state = next((state for state in capacity_by_nodes_down(plan) if state.down == tolerated), None)
     scenario = f"With {pluralize(tolerated, 'node')} down" if tolerated else "With all nodes up"
@@ -123,7 +123,7 @@ def capacity_answer(stored: Plan, eased_plan: Plan | None = None) -> CapacityAns
         unplaced,
         pool_warning(plan, [tolerated]),
         *(f"Assumed: {text}" for text in headroom_statements(stored, plan).values()),
-        growth_answer(with_limit(stored, plan.capacity.vcpus_per_core_limit)),
+        growth_answer(report.for_forecast),
         site_answer(plan),
     )
     return CapacityAnswer(outcome, title, scenario, tuple(filter(None, sentences)), meters)

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from planner.analysis.capacity.guessed_demands import eased
 from planner.analysis.capacity.memory import MemorySum, memory_after_failures
 from planner.core.formatting import gib, pluralize
 from planner.core.labels import label
@@ -44,7 +43,7 @@ class MemoryChart:
 
 def chart_memory(plan: Plan, links: PlanLinks) -> MemoryChart:
     """Return the plan's memory chart, which has no bars if a required value is missing."""
-    memory = memory_after_failures(eased(plan))
+    memory = memory_after_failures(plan)
     growth = f"{memory.growth_percent:g}" if memory.growth_percent else ""
     if memory.undecided:
         return MemoryChart((), tuple(_missing_values(memory, links)), growth)

@@ -253,7 +253,7 @@ def _findings_context(
         **findings_panel(
             plan, report, links, location, form.subject(plan), has_memory_chart=has_memory_chart
         ),
-        "meter": chart_memory(plan, links) if has_memory_chart else None,
+        "meter": chart_memory(report.eased, links) if has_memory_chart else None,
         "result_tab": tab.slug,
         "row": opened.row,
         "editable": opened.editable,

@@ -10,6 +10,7 @@ from planner.analysis.placement.tolerance_json import capacity_json
 from planner.cli.capacity import capacity_lines
 from planner.documents.chapters.capacity import undecided_fields
 from planner.documents.chapters.site_capacity import site_answer, site_table
+from planner.rules import check
 from planner.rules.checks.capacity.reserve import no_growth_without_a_site, none_for_a_site
 from planner.schema import CapacityPolicy, Processor, Site
 from planner.web.analysis.capacity_answer import capacity_answer
@@ -43,7 +44,7 @@ def test_shortfall_that_comes_only_with_growth_is_shown_everywhere():
     answer = f"With site A down, today's VMs fit, but with growth, {short}"
     site = capacity_json(plan, tolerance)["sites"][0]
 
-    assert capacity_answer(plan).sentences[-1] == answer
+    assert capacity_answer(check(plan)).sentences[-1] == answer
     assert answer in capacity_lines(plan, tolerance)
     assert (site["today"]["fits"], site["with_growth"]["fits"]) == (True, False)
     assert [row[-1].text for row in site_table(plan).rows] == ["0", "2", "0", "2"]
@@ -92,7 +93,7 @@ def test_node_without_a_site_leaves_the_loss_of_a_site_open():
 
 
 def test_capacity_answer_mentions_vms_that_fit_only_in_total():
-    answer = capacity_answer(stretched(servers(3, 60), sites="AAA"))
+    answer = capacity_answer(check(stretched(servers(3, 60), sites="AAA")))
 
     assert answer.outcome == "fail"
     assert answer.sentences[0].startswith("There is no suitable node for 1 VM")

@@ -12,9 +12,14 @@ from planner.designer.questions.answers import default_answers
 from planner.designer.stages.vms import vm_row
 from planner.documents.chapters.capacity import side_by_side
 from planner.documents.chapters.memory import memory
+from planner.rules import check
+from planner.rules.team_policy import TeamPolicy
 from planner.services.plans.saving import create_plan
+from planner.services.team_policy import policy_digest, save_policy
+from planner.sizing import quick_start
 from planner.web.analysis.capacity_answer import capacity_answer
 from tests.support.builders import a_plan, example
+from tests.support.pages import tab_url
 
 pytestmark = pytest.mark.django_db
 
@@ -87,7 +92,7 @@ def test_headline_tells_shortage_today_from_shortage_after_growth(memory_gib, ou
     plan = derive(default_answers(nodes=2, vms=(vm_row(count=28, **LARGE),), growth_percent=10))
     nodes = tuple(replace(node, memory_gib=memory_gib) for node in plan.nodes)
 
-    answer = capacity_answer(replace(plan, nodes=nodes))
+    answer = capacity_answer(check(replace(plan, nodes=nodes)))
 
     assert (answer.outcome, answer.title) == (outcome, title)
     assert int(answer.meters[0].shares[1].removesuffix("%")) > 100
@@ -97,9 +102,9 @@ def test_volumes_that_exceed_their_array_are_not_reported_as_fitting():
     plan = derive(default_answers())
     arrays = tuple(replace(array, usable_gib=100) for array in plan.storage.arrays)
 
-    answer = capacity_answer(replace(plan, storage=replace(plan.storage, arrays=arrays)))
+    answer = capacity_answer(check(replace(plan, storage=replace(plan.storage, arrays=arrays))))
 
-    assert capacity_answer(plan).outcome == "pass"
+    assert capacity_answer(check(plan)).outcome == "pass"
     assert answer.title == "The volumes are larger than the storage"
 
 
@@ -117,7 +122,7 @@ def test_storage_is_measured_against_the_available_space_like_memory_and_cpu():
     plan = derive(default_answers())
     full = replace(plan, capacity=replace(plan.capacity, volume_free_percent=99))
 
-    storage = capacity_answer(full).meters[-1]
+    storage = capacity_answer(check(full)).meters[-1]
 
     assert storage.available in {space.room_gib for space in volume_spaces(full)}
     assert storage.today > storage.available
@@ -143,3 +148,16 @@ def test_forecast_cells_have_labels_so_that_a_phone_can_stack_them(page_of):
     page = page_of(replace(plan, capacity=replace(plan.capacity, growth_percent_per_year=10)))
 
     assert '<td data-label="Time until full"' in page.text.partition("<details")[0]
+
+
+def test_memory_chart_and_diagram_respect_the_teams_vcpu_limit(web, team, alice):
+    today = {"scenario": "existing_cluster", "nodes": 2, "server": "2 x 8 cores, 256 GB"}
+    row = create_plan(team=team, plan=quick_start(today | {"vms": "18 x 4/6/100"}), by=alice)
+    diagram_url = reverse("plan-diagram-svg", args=[row.code, "capacity"])
+    assert web.get(tab_url(row.code, "nodes")).context["meter"].growth
+    diagram = web.get(diagram_url).text
+
+    save_policy(team=team, policy=TeamPolicy(vcpus_per_core_limit=4), seen=policy_digest(team))
+
+    assert not web.get(tab_url(row.code, "nodes")).context["meter"].growth
+    assert web.get(diagram_url).text != diagram

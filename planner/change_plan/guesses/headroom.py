@@ -2,17 +2,21 @@
 
 from collections.abc import Sequence
 
-from planner.change_plan.guesses import FACT_BY_KEY, OpenGuess
+from planner.change_plan.guesses.model import OpenGuess
+from planner.change_plan.guesses.statements import growth_licenses
+from planner.change_plan.guesses.table import FACT_BY_KEY
 from planner.core.formatting import number, percent
 from planner.core.plan import Plan
-from planner.rules import Report
 
 
-def with_headroom(guesses: Sequence[OpenGuess], report: Report) -> tuple[OpenGuess, ...]:
+def with_headroom(
+    guesses: Sequence[OpenGuess], plan: Plan, eased_plan: Plan
+) -> tuple[OpenGuess, ...]:
     """Return the guesses, in which those that do not fit say what the hardware has room for."""
     by_key = {guess.fact.key: guess for guess in guesses}
-    for key, statement in headroom_statements(report.plan, report.eased).items():
-        by_key[key] = OpenGuess(FACT_BY_KEY[key], statement)
+    for key, statement in headroom_statements(plan, eased_plan).items():
+        licenses = growth_licenses(plan) if key == "growth" else ""
+        by_key[key] = OpenGuess(FACT_BY_KEY[key], statement + licenses)
     return tuple(by_key.values())
 
 
