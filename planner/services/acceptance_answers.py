@@ -34,13 +34,6 @@ def order_details(reply: ClientReply) -> list[str]:
     return [line for line in reply.text.splitlines() if line.startswith((PURCHASE_ORDER, ORDERED))]
 
 
-def purchase_order_of(reply: ClientReply) -> str:
-    for line in order_details(reply):
-        if line.startswith(PURCHASE_ORDER):
-            return line.removeprefix(f"{PURCHASE_ORDER}: ")
-    return ""
-
-
 def not_confirmed(reply: ClientReply) -> list[AssumptionAnswer]:
     """Return the assumptions to which the accepting client answered "No" or "I do not know"."""
     details = order_details(reply)

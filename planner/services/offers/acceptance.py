@@ -6,7 +6,6 @@ from dataclasses import dataclass
 from django.utils import timezone
 
 from planner.models import ClientReply, PaperOrder
-from planner.services.acceptance_answers import purchase_order_of
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -28,7 +27,7 @@ def acceptance_of(version_id: int, accepted_at: datetime.datetime) -> Acceptance
             day=timezone.localdate(reply.at),
             option_key=reply.option_key,
             signatory=str(reply),
-            purchase_order=purchase_order_of(reply),
+            purchase_order=reply.purchase_order,
             optional_items=tuple(reply.optional_items),
         )
     if order := PaperOrder.objects.filter(release=version_id).first():

@@ -70,6 +70,7 @@ def test_acceptance_records_optional_items_and_purchase_order_number(client, ali
     page = client.post(address, order | {"option": "B"}, follow=True)
 
     assert "Training is not available with option A." in refused.text
+    assert ClientReply.objects.get().purchase_order == "No"
     lines = ClientReply.objects.get().text.splitlines()
     assert lines == [
         "Purchase order number: No",
