@@ -5,11 +5,17 @@ from planner.core.plan import Plan
 from planner.core.vms import disks_by_volume
 from planner.schema import TaskEdit, Volume
 
+# Stored plans mark this default by its reason, so the reason must not be reworded.
 ONLY_SPARE_LUN = TaskEdit(
     name="full_validation",
     title="Run the full validation",
     omitted_because="The storage is validated from all nodes on a spare LUN, which stops no VM.",
 )
+
+
+def is_usual_omission(reason: str | None) -> bool:
+    """Return whether a test is left out by default, and not because somebody removed it."""
+    return reason == ONLY_SPARE_LUN.omitted_because
 
 
 def unused_lun(plan: Plan) -> Volume | None:

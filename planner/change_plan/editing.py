@@ -3,7 +3,7 @@
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from planner.analysis.spare_lun import ONLY_SPARE_LUN
+from planner.analysis.spare_lun import ONLY_SPARE_LUN, is_usual_omission
 from planner.change_plan.kept_hosts.turns import HAS_STARTED
 from planner.change_plan.kept_hosts.work import FailoverTests
 from planner.change_plan.keys import is_own_key, is_repair_key, own_key
@@ -132,7 +132,7 @@ def with_suggestions(work: OwnWork) -> OwnWork:
         kept = TaskEdit(name=edit.name, title=edit.title)
         if edit.note:
             kept = replace(kept, note=edit.note, note_in_plan_only=edit.note_in_plan_only)
-        if edit.omitted_because == ONLY_SPARE_LUN.omitted_because:  # It has its own checkbox.
+        if is_usual_omission(edit.omitted_because):  # It has its own checkbox.
             kept = replace(kept, omitted_because=edit.omitted_because)
         if kept.note or kept.omitted_because:
             edits.append(kept)

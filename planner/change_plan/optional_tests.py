@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from planner.analysis.spare_lun import ONLY_SPARE_LUN
+from planner.analysis.spare_lun import is_usual_omission
 from planner.change_plan.work import FullValidation, Validate, Work
 from planner.core.formatting import and_list
 
@@ -25,8 +25,7 @@ class OptionalTest:
 
     @property
     def is_usual(self) -> bool:
-        """Return whether it is left out by default, and not because somebody removed it."""
-        return self.reason == ONLY_SPARE_LUN.omitted_because
+        return is_usual_omission(self.reason)
 
 
 def optional_tests(key: str, work: Work) -> tuple[OptionalTest, ...]:

@@ -1,5 +1,6 @@
 """Stored values that look like sentences but have a fixed format."""
 
+from planner.analysis.spare_lun import is_usual_omission
 from planner.core.host_devices import local_disk_device, local_drives
 from planner.models import ClientReply
 from planner.services.acceptance_answers import not_confirmed, order_details
@@ -26,6 +27,13 @@ def test_stored_acceptance_gives_option_order_and_answers():
     assert order_details(reply) == order
     assert [str(each) for each in answers] == doubts
     assert [each.has_one_circuit for each in answers] == [True, False]
+
+
+def test_stored_reason_marks_the_validation_that_is_left_out_by_default():
+    stored = "The storage is validated from all nodes on a spare LUN, which stops no VM."
+
+    assert is_usual_omission(stored)
+    assert not is_usual_omission("The client refuses the outage.")
 
 
 def test_markers_of_stored_revision_summaries_are_recognized():
