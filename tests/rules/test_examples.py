@@ -1,5 +1,7 @@
 """Tests of each rule's examples: two plans that differ in one respect, one passing, one failing."""
 
+from dataclasses import replace
+
 import pytest
 
 from planner import plan_json
@@ -82,6 +84,12 @@ def test_failing_rule_examples_produce_their_documented_messages(module):
     assert wrong_examples(module, wrong) == {}
 
 
+def inapplicable_plan(example):
+    if example.not_applicable is None:
+        return replace(example, start="", given={}).plan({})
+    return example.plan(example.not_applicable)
+
+
 @pytest.mark.parametrize("module", MODULES)
 def test_rule_examples_cover_open_question_and_not_applicable_cases(module):
     def wrong(rule, example):
@@ -89,9 +97,9 @@ def test_rule_examples_cover_open_question_and_not_applicable_cases(module):
             asked = checked(rule, example.plan(example.unknown))
             if "unknown" not in asked:
                 yield "not asked", asked
-        if rule.applies is not always and checked(rule, example.inapplicable_plan()) != {
-            "not applicable"
-        }:
+        if rule.applies is always:
+            return
+        if checked(rule, inapplicable_plan(example)) != {"not applicable"}:
             yield "applies", example.not_applicable
 
     assert wrong_examples(module, lambda *each: list(wrong(*each))) == {}
