@@ -4,7 +4,8 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from planner.analysis.connections.storage_paths import stack_of
-from planner.core.paths import Names, map_parts
+from planner.core.grouping import by_key
+from planner.core.paths import Names, change_part, map_parts, path
 from planner.core.plan import Plan
 from planner.core.purchase_marking import with_purchases_marked
 from planner.designer.assumptions import assume_changes
@@ -54,3 +55,27 @@ def without_stacks(plan: Plan, names: Collection[str]) -> Plan:
         )
 
     return map_parts(plan, "switches/*", unstack)
+
+
+def with_independent_teams(plan: Plan) -> Plan:
+    """End the link aggregation that cannot span independent switches."""
+    for name in spanning_channels(plan):
+        plan = change_part(plan, path("teams", name), mode="switch_independent")
+    return plan
+
+
+def spanning_channels(plan: Plan) -> list[str]:
+    """Return the teams that need a port channel, but whose members are on several stacks."""
+    spanning_teams: set[str | None] = set()
+    for node in plan.nodes:
+        stacks_by_team = by_key(
+            (nic.team, stack_of(plan, nic.switch)) for nic in node.nics if nic.switch
+        )
+        spanning_teams.update(
+            team for team, stacks in stacks_by_team.items() if len(set(stacks)) > 1
+        )
+    return [
+        team.name
+        for team in plan.teams
+        if team.name in spanning_teams and team.mode not in (None, "switch_independent")
+    ]

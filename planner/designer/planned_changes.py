@@ -20,7 +20,7 @@ from planner.designer.move_defaults import with_usual_validation
 from planner.designer.new_array import with_new_array
 from planner.designer.new_cluster import follow_new_cluster
 from planner.designer.new_servers import with_new_servers
-from planner.designer.new_switches import with_new_switches, without_stacks
+from planner.designer.new_switches import with_independent_teams, with_new_switches, without_stacks
 from planner.designer.new_volumes import with_new_volumes
 from planner.designer.port_traffic import has_direct_nics
 from planner.designer.questions.question import AnswersError
@@ -94,12 +94,10 @@ def replace_array(plan: Plan) -> Plan:
 
 
 def replace_switches(plan: Plan, kept: Collection[str] = ()) -> Plan:
-    """Replace the Ethernet switches with independent ones, unless a team needs their stack."""
+    """Replace the Ethernet switches with independent ones."""
     plan = _start(plan, switches_obstacle)
     names = [name for name in replaceable_switches(plan) if name not in kept]
-    plan = with_new_switches(plan, names)
-    has_port_channels = any(team.mode not in (None, "switch_independent") for team in plan.teams)
-    return plan if has_port_channels else without_stacks(plan, names)
+    return with_independent_teams(without_stacks(with_new_switches(plan, names), names))
 
 
 def upgrade_windows(plan: Plan, version: Version | None = None) -> Plan:

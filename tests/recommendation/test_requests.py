@@ -131,3 +131,22 @@ def test_upgrade_advice_covers_the_gap_in_updates_for_nodes_and_guests(guest):
     assert "12 January 2027" in text
     assert "Extended Security Updates" in text
     assert ("on the same day" in text) == (guest == "2016")
+
+
+@pytest.mark.parametrize(
+    "answers",
+    [
+        {"windows_server": "2019", "nodes": 3, "storage": "FC, 6 TB"},
+        {"windows_server": "2016", "nodes": 2, "storage": "SAS, 6 TB"},
+    ],
+)
+def test_stack_with_lacp_teams_is_replaced_by_independent_switches(answers):
+    site = {"switches": "2, stacked", "teaming": "LACP", "witness": "disk", "mpio": "yes"}
+    load = {"server": "AMD, 1 x 16 cores, 256 GB", "vms": "9 x 2/8/120"}
+    today = clusterwright.quick_start({"scenario": "existing_cluster", **answers, **site, **load})
+
+    change = clusterwright.changes(today, replace=["switches"])
+
+    assert not any(switch.stacked_with for switch in change.plan.switches)
+    assert {team.mode for team in change.plan.teams} == {"switch_independent"}
+    assert (change.blocked_by, change.downtime) == ((), "none")

@@ -21,7 +21,7 @@ from planner.core.name_series import next_name
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.core.rooms import switch_twins
-from planner.designer.new_switches import without_stacks
+from planner.designer.new_switches import spanning_channels, with_independent_teams, without_stacks
 from planner.designer.port_patterns import PORTS
 from planner.designer.second_room import LINK_CABLES
 from planner.recommendation.change import Outcome, RecommendedChange, apply_steps
@@ -95,23 +95,11 @@ def _move_cables(plan: Plan, moves: Moves) -> tuple[Plan, tuple[str, ...]]:
 
 def _end_link_aggregation(plan: Plan) -> tuple[Plan, tuple[str, ...]]:
     """Make the teams that span several stacks switch independent, with the instruction for that."""
-    spanning_teams: set[str | None] = set()
-    for node in plan.nodes:
-        stacks_by_team = by_key(
-            (nic.team, stack_of(plan, nic.switch)) for nic in node.nics if nic.switch
-        )
-        spanning_teams.update(
-            team for team, stacks in stacks_by_team.items() if len(set(stacks)) > 1
-        )
-    names = [
-        team.name
-        for team in plan.teams
-        if team.name in spanning_teams and team.mode not in (None, "switch_independent")
-    ]
+    names = spanning_channels(plan)
     if not names:
         return plan, ()
     action = f"Set {and_list(names)} to switch independent, and remove the port channels."
-    return change_items(plan, "teams/*", names, mode="switch_independent"), (action,)
+    return with_independent_teams(plan), (action,)
 
 
 def add_partner_switches(kind: str, others: Sequence[Plan], plan: Plan) -> Outcome | None:
