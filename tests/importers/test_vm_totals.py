@@ -193,3 +193,14 @@ def test_windows_guest_with_more_than_its_disks_gets_a_remark(
     assert vm.disk_gib == 100
     has_both_sizes = [f"{guest_gib} GiB" in text and "100 GiB" in text for text in vm.remarks]
     assert has_both_sizes == [True] * is_reported
+
+
+@pytest.mark.parametrize("headers", ["VHD Size GB,VHD Current Size GB", "VHDMaxGB,VHDActualGB"])
+@pytest.mark.parametrize(("file_size", "is_reported"), [(810, False), (1300, True)])
+def test_ignored_column_is_compared_with_the_imported_size(headers, file_size, is_reported):
+    rows = f'LEDGER,8,96,"1,200",{file_size}\nPRINT,2,4,60,30'
+
+    inventory = read(f"VM,vCPU,Memory GB,{headers}\n{rows}")
+
+    assert sizes(inventory) == [(8, 96, 1200), (2, 4, 60)]
+    assert bool(inventory.size_warnings) == is_reported

@@ -2,14 +2,15 @@
 
 import math
 import re
+from collections.abc import Callable
 
 from planner.core.amounts import possible_values
 from planner.core.formatting import and_list
 from planner.core.units import conversion_factor
 from planner.importers.column_headers import plain_header, read_headers, split_words
-from planner.importers.columns import amount_at
+from planner.importers.columns import Row, amount_at
 from planner.importers.import_report import column_name
-from planner.importers.vms.column_meanings import SIZE_KEYS, SIZES, TOGETHER
+from planner.importers.vms.column_meanings import SIZE_KEYS, SIZES
 from planner.importers.vms.list_layout import ListLayout
 
 PROCESSORS = re.compile(
@@ -37,12 +38,17 @@ MAX_FILE_OVERHEAD = 1.05  # A full disk's file is a little larger than the disk.
 UNIT_FACTORS = [1024.0**power for power in range(-3, 4)]
 
 
-def ignored_size_warning(layout: ListLayout) -> str:
-    """Return a sentence that names such columns, or "" if there are none."""
+def ignored_size_warning(layout: ListLayout, disk_gib: Callable[[Row], float], unit: str) -> str:
+    """Return a sentence that names such columns, or "" if there are none.
+
+    ``disk_gib`` returns the disk size that is imported from a row, and ``unit`` is its columns'.
+    """
     names = [
         f"“{column_name(layout.headers[index].text, index)}”"
         for index in layout.places[""]
-        if _looks_like_size(layout, index) and not _is_accounted_for(layout, index)
+        if _looks_like_size(layout, index)
+        and not _is_accounted_for(layout, index)
+        and not _is_part_of_disks(layout, index, disk_gib, unit)
     ]
     if not names:
         return ""
@@ -79,8 +85,6 @@ def _is_accounted_for(layout: ListLayout, index: int) -> bool:
     """Return whether the user ignored a column, or a column that was read includes its values."""
     if index in layout.assigned:
         return True
-    if _is_part_of_disks(layout, index):
-        return True
     text = layout.headers[index].text
     used_indexes = [place for size_key in SIZE_KEYS for place in layout.places[size_key]]
     used_names = {plain_header(layout.headers[place].text) for place in used_indexes}
@@ -95,18 +99,17 @@ def _is_accounted_for(layout: ListLayout, index: int) -> bool:
     return key in SIZE_KEYS and any(_repeats(layout, index, place) for place in layout.places[key])
 
 
-def _is_part_of_disks(layout: ListLayout, index: int) -> bool:
+def _is_part_of_disks(
+    layout: ListLayout, index: int, disk_gib: Callable[[Row], float], unit: str
+) -> bool:
     """Return whether a column says how full the disks are, and never exceeds their size."""
     words = split_words(layout.headers[index].text).casefold()
     if not PART_OF_DISKS.search(words) or PROCESSORS.search(words) or MEMORY.search(words):
         return False
-    places = (index, *(layout.places[TOGETHER] or layout.places[SIZES]))
-    units = [conversion_factor(layout.headers[place].unit, "GiB") for place in places]
-    factors = [unit if all(units) and unit else 1 for unit in units]
+    factor = conversion_factor(layout.headers[index].unit or unit, "GiB") or 1
     for row in layout.rows:
-        numbers = (min(possible_values(amount_at(row, place)), default=0) for place in places)
-        part, *disks = (number * factor for number, factor in zip(numbers, factors, strict=True))
-        if part > MAX_FILE_OVERHEAD * sum(disks):
+        part_gib = factor * min(possible_values(amount_at(row, index)), default=0)
+        if part_gib > MAX_FILE_OVERHEAD * disk_gib(row):
             return False
     return True
 
