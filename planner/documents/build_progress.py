@@ -8,7 +8,7 @@ outlive changes to the plan, so ``TaskIndex`` has to find the task that each bel
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from itertools import filterfalse
+from itertools import filterfalse, takewhile
 from typing import NamedTuple
 
 from planner.core.formatting import pluralize
@@ -17,7 +17,7 @@ from planner.core.plan import Plan
 from planner.core.project_dates import ProjectDates
 from planner.documents.acceptance.numbered import LETTER, numbered_tests
 from planner.documents.build_steps import BUILD_LETTER, BuildStage, Step
-from planner.documents.build_steps.added_steps import ADDED_BEFORE_EDITIONS, ADDED_STEPS
+from planner.documents.build_steps.added_steps import ADDED_STEPS, EDITION
 from planner.documents.build_steps.beside_cluster import built_plan, replaces_cluster
 from planner.documents.build_steps.own_steps import logged_title
 from planner.documents.build_steps.recovery import PREPARE_STEP
@@ -143,26 +143,32 @@ def stage_progress(
     progress = _with_attempts(groups, attempts)
     if not plan.moves_from_hosts:
         return progress
-    if kept_hosts(plan):  # They always had the steps that release the datastores.
-        return _without_late_additions(progress, ADDED_BEFORE_EDITIONS)
-    return _without_late_additions(progress, ADDED_BEFORE_EDITIONS.union(ADDED_STEPS))
+    # Plans with kept hosts always had the steps that release the datastores.
+    return _without_late_additions(progress, {} if kept_hosts(plan) else ADDED_STEPS)
 
 
 def _without_late_additions(
-    groups: tuple[TaskGroup, ...], added: frozenset[str]
+    groups: tuple[TaskGroup, ...], added: Mapping[str, int]
 ) -> tuple[TaskGroup, ...]:
-    """Leave out each added step whose task or project was finished before the step existed."""
+    """Leave out each added step whose task or migration was finished before the step existed."""
     steps = [(task, task.step) for group in groups for task in group.tasks if task.step]
     required = [(task, step) for task, step in steps if not (step.optional or step.action in added)]
+    of_tasks = [task for task, step in required if step.task_key and not step.is_own]
+    passed = set()
+    if _was_finished(of_tasks[-1:], before_edition=EDITION):
+        earlier = takewhile(lambda pair: pair[0] is not of_tasks[-1], steps)
+        passed = {task.number for task, step in earlier if not (step.is_own or step.optional)}
 
     def is_late(task: Task) -> bool:
         step = task.step
-        if step is None or step.action not in added or task.last:
+        if step is None or task.last:
             return False
-        if step.action in ADDED_BEFORE_EDITIONS:
-            return _was_finished([other for other, _ in required], before_edition=1)
+        if task.number in passed:
+            return True
+        if step.action not in added:
+            return False
         siblings = [other for other, its_step in required if its_step.task_key == step.task_key]
-        return _was_finished(siblings, before_edition=ADDED_STEPS[step.action])
+        return _was_finished(siblings, before_edition=added[step.action])
 
     return tuple(TaskGroup(title, tuple(filterfalse(is_late, tasks))) for title, tasks in groups)
 

@@ -87,3 +87,15 @@ def test_finished_project_with_kept_hosts_stays_finished(team, alice):
     tick_in_an_earlier_version(row, steps_without("rehearse-instant-recovery", plan=plan))
 
     assert state_of(row).next is None
+
+
+def test_finished_project_with_a_second_method_stays_finished(team, alice):
+    vms = "App: 6 x 2/8/100; VEEAM01: 1 x 4/16/200"
+    plan = quick_start({"scenario": "vmware_migration", "vms": vms})
+    row = create_plan(team=team, plan=plan, by=alice)
+    steps = steps_without(*SINCE_1_4, "convert-vms-with-starwind", plan=plan)
+    assert len(steps) < len(steps_without(*SINCE_1_4, plan=plan))
+
+    tick_in_an_earlier_version(row, steps)
+
+    assert state_of(row).next is None

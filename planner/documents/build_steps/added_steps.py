@@ -8,5 +8,3 @@ EDITION = 1  # Version 1.6.0 and earlier recorded edition 0.
 
 # The edition that added each step, by its key without the part after a colon
 ADDED_STEPS = dict.fromkeys(("retire-vcenter", "detach-datastores", "unmap-datastores"), 1)
-# Versions 1.5.0 and 1.6.0 added these, so a record does not show whether its plan had them.
-ADDED_BEFORE_EDITIONS = frozenset({"review-source-vms", "migrate", "rehearse-instant-recovery"})
