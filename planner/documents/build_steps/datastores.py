@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from planner.change_plan.work import RetireHosts
 from planner.core.formatting import and_list, pluralize
+from planner.core.kept_hosts import existing_hosts
 from planner.core.plan import Plan
 from planner.documents.build_steps.model import ARRAY, Step, once
 from planner.documents.build_steps.name_lists import all_names
@@ -20,13 +21,19 @@ def release_datastores(plan: Plan, work: RetireHosts, *, has_hosts: bool) -> Ite
     if has_hosts:
         yield retire_vcenter(work.vms, work.rollback_days)
     steps = [detach_datastores()] if has_hosts else []
-    is_on_vsan = all(vm.source and "vsan" in vm.source.traits for vm in plan.vms)
+    condition = _condition(plan)
     for step in (*steps, _unmap_datastores(plan)):
-        if is_on_vsan:
-            body = ("Do this only if the hosts have datastores besides vSAN.", *step.body)
-            yield replace(step, optional=True, body=body)
-        else:
-            yield step
+        yield replace(step, optional=True, body=(condition, *step.body)) if condition else step
+
+
+def _condition(plan: Plan) -> str:
+    """Say when the steps apply, or return "" if the hosts can be expected to use an array."""
+    if all(vm.source and "vsan" in vm.source.traits for vm in plan.vms):
+        return "Do this only if the hosts have datastores besides vSAN."
+    has_array = any(is_shared(plan, array) for array in plan.storage.arrays)
+    if len(existing_hosts(plan)) == 1 and not has_array:
+        return "Do this only if the host has datastores on a storage array."
+    return ""
 
 
 def retire_vcenter(appliances: Sequence[str] = (), rollback_days: int = 0) -> Step:

@@ -57,3 +57,15 @@ def test_teams_are_asked_how_a_shared_array_is_connected_today():
     for sheet in (network, storage):
         assert any("today" in item.what and not item.during_build for item in sheet(esxi()))
         assert not any("today" in item.what for item in sheet(one_kept_host()))
+
+
+@pytest.mark.parametrize(
+    ("hosts", "owned", "is_optional"),
+    [("ESX1", None, True), ("ESX1 to ESX2", None, False), ("ESX1", "storage", False)],
+)
+def test_single_host_may_have_no_datastore_on_an_array(hosts, owned, is_optional):
+    plan = three_esxi_hosts(hosts=[{"name": hosts}], owned=owned, array_free=owned and "8 TB")
+
+    steps = [step for step in listed(plan) if step.action.endswith("-datastores")]
+
+    assert [step.optional for step in steps] == [is_optional] * 2
