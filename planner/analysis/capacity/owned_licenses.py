@@ -156,6 +156,18 @@ def cores_to_buy(plan: Plan) -> int:
     return sum(to_buy for need, to_buy, _ in planned_shortfalls(plan) if need.is_in_cores)
 
 
+def unlicensed_cores(today: Plan) -> int:
+    """Return how many of a running cluster's cores the stated number of licenses leaves out."""
+    stated = today.licenses
+    if stated is None or stated.cores is None:
+        return 0
+    # An assumed version must not make the licenses look too old.
+    version = stated.version or cast(LicensedVersion, VERSIONS[-1])
+    licensed = replace(today, licenses=replace(stated, version=version))
+    needs = [shortfall.need for shortfall in planned_shortfalls(today)]
+    return sum(shortfall.to_buy for shortfall in shortfalls(licensed, needs))
+
+
 def is_counted_in_cores(plan: Plan) -> bool:
     needs = needs_by_node(plan).values()
     return bool(needs) and all(need.is_in_cores for need in needs)

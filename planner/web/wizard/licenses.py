@@ -13,6 +13,7 @@ from planner.analysis.capacity.owned_licenses import (
     licensed_cluster,
     owned_licenses,
     planned_shortfalls,
+    unlicensed_cores,
 )
 from planner.core.formatting import and_list, number
 from planner.core.labels import choices, version_name
@@ -142,7 +143,11 @@ def _cores_hint(plan: Plan) -> str:
 
 def _describe_order(plan: Plan, *, with_costs: bool) -> Iterator[str]:
     yield from describe_license_count(plan)
-    if not is_counted_in_cores(plan) or can_be_today(plan):
+    if not is_counted_in_cores(plan):
+        return
+    if can_be_today(plan):
+        if missing := unlicensed_cores(plan):
+            yield f"The client's licenses do not cover {number(missing)} of these cores."
         return
     to_buy = cores_to_buy(plan)
     if to_buy < sum(need.quantity for need in needs_by_node(plan).values()):

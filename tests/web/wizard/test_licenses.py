@@ -1,5 +1,7 @@
 """The questions about the client's licenses, on the Nodes step and in answer files."""
 
+import re
+
 import pytest
 
 from planner import plan_json
@@ -79,3 +81,22 @@ class TestNodesStep:
         page = open_step(web, store(owning(running(), ASSURED)), "nodes")
 
         assert page.suggested["license_cores"] == "72"
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(
+    ("system", "owned", "missing"),
+    [
+        ("2022 datacenter", {"cores": 16}, 32),
+        ("2022 datacenter", {"cores": 48}, 0),
+        ("2022 datacenter", {}, 0),
+        ("2022 standard", {"cores": 48}, 48),
+        ("2022 standard", {"cores": 48, "edition": "datacenter"}, 0),
+    ],
+)
+def test_running_cluster_names_the_cores_without_a_license(web, store, system, owned, missing):
+    today = running(system, cores="1 x 16", vms="8 x 2/8/80")
+
+    text = summary(open_step(web, store(owning(today, "volume", **owned)), "nodes"))
+
+    assert re.findall(r"do not cover (\d+)", text) == ([str(missing)] if missing else [])
