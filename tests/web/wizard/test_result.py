@@ -156,3 +156,25 @@ def test_missing_site_links_are_asked_for_with_a_link_to_their_grid(web, store):
     answer = "//li[contains(., 'site links')]/*[@class='question-answers']/a/@href"
     (url,) = page.follow("Show all").tree.xpath(answer)
     assert "Add site link" in visit(web, url).follow("Site links").text
+
+
+@pytest.mark.parametrize("scenario", ["new_cluster", "existing_cluster"])
+@pytest.mark.parametrize("has_dep", [True, False])
+def test_problem_that_the_changes_leave_is_listed_before_their_button(
+    web, store, scenario, has_dep
+):
+    answers = {
+        "scenario": scenario,
+        "nodes": 2,
+        "switches": 1,
+        "owned": "servers",
+        "witness": "disk",
+    }
+    plan = quick_start(answers | {"server": "2 x 16 cores, 512 GB", "vms": "6 x 2/8/80"})
+
+    page = open_step(web, store(with_value(plan, "nodes/*/processor/dep", has_dep)), "build-plan")
+
+    listed = "//ol[@aria-label='Recommended changes']/following-sibling::*[@id='unsolved']"
+    links = page.tree.xpath(f"{listed}[following-sibling::*[@class='step-nav']]//li/a")
+    assert any("DEP" in link.text or "Execution" in link.text for link in links) != has_dep
+    assert page.tree.xpath("//input[@name='change']")
