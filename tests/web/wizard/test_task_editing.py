@@ -161,7 +161,8 @@ def test_own_task_keeps_its_key_when_it_is_reworded_and_moved(web, row):
 
 
 def test_window_groups_and_dates_the_tasks(web, row):
-    page = press(select(web, row, "").follow("Set the dates"), "Save", **WINDOW).follow("Back to")
+    dates = select(web, row, "").follow("Set the dates and the maintenance window")
+    page = press(dates, "Save", **WINDOW).follow("Back to")
 
     assert page.texts("//h1") == ["Two Sundays, and no VM has to stop"]
     assert page.texts("//*[@class='task-period']")[2].startswith("Sunday 14 March 2027")
