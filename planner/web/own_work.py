@@ -23,7 +23,6 @@ from planner.web.plan_access import OpenedPlan, read_version
 
 MAX_TITLE_LENGTH = 200
 LIMIT = f"Up to {MAX_TEXT_LENGTH:,} characters."
-SAVE_AGAIN = "Save again to apply your changes."
 
 
 class WorkForm(forms.Form):
@@ -48,6 +47,7 @@ class WorkForm(forms.Form):
     submission_id: str
     seen_work: OwnWork
     is_held_back = False
+    conflict = ""  # what a colleague has changed, until the user chooses to overwrite it
     warning = ""  # about valid input, which is saved nonetheless
 
     def merge_lists(self, data: QueryDict, seen: OwnWork) -> Sequence[str]:
@@ -179,4 +179,4 @@ def _conflict_message(error: StaleSaveError) -> str:
     for conflict in error.open:
         if isinstance(conflict.theirs, str | int | float):
             sentences.append(f"{conflict.label} is now “{conflict.theirs}”.")
-    return " ".join((*sentences, SAVE_AGAIN))
+    return " ".join((*sentences, "Save again to apply your changes."))

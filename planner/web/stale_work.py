@@ -19,12 +19,14 @@ from planner.services.plans.conflict_sources import only_author, saves_of_sectio
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.work_history import WORK_SECTION, work_map_since
 from planner.web.http import PageRequest
-from planner.web.own_work import SAVE_AGAIN, WorkForm
+from planner.web.own_work import WorkForm
 from planner.web.plan_access import OpenedPlan, version_seen
 from planner.web.recovered_input import take_input
 
 IS_GONE = "The task or step that you selected is no longer in the plan."
 IS_REGROUPED = "The wave that you selected now has other VMs."
+OVERWRITE = "overwrite"
+HOW_TO_OVERWRITE = "To go ahead anyway, select Overwrite with my changes."
 Form_co = TypeVar("Form_co", bound=WorkForm, covariant=True)
 
 
@@ -66,6 +68,11 @@ def current_form(
         form = build(data, query=request.GET, plan=opened.plan)
     else:
         form = _merged_form(data, seen, build)
+    # The page carries a conflict along, because its form already describes the newer revision.
+    if not (request.htmx or OVERWRITE in (data.get("save"), data.get("delete"))):
+        form.conflict = form.conflict or data.get("conflict", "")
+    if form.conflict:
+        form.hold_back(f"{form.conflict} {HOW_TO_OVERWRITE}")
     form.seen_work = seen.plan.work
     values = sorted(item for item in data.lists() if item[0] != "csrfmiddlewaretoken")
     form.submission_id = sha256(repr(values).encode()).hexdigest()[:8]
@@ -116,9 +123,7 @@ def _merged_form(data: QueryDict, seen: SeenRevision, build: FormFactory[Form_co
     if conflicts:
         author = only_author(saves_of_section(seen.opened.row, WORK_SECTION, seen.version))
         opening = f"{author or 'Someone else'} changed this while you were editing."
-        is_deletion = "delete" in data and form.delete_label
-        advice = f"Select {form.delete_label} again to go ahead." if is_deletion else SAVE_AGAIN
-        form.hold_back(" ".join((opening, *conflicts, advice)))
+        form.conflict = " ".join((opening, *conflicts))
     return form
 
 

@@ -68,6 +68,7 @@ def notes(row):
             {"hours": 6, "days": "friday", "first_day": "2027-03-01"},
             {"hours": 8},
         ),
+        ("tasks-rate", {}, {"rate": 300}, {"rate": 500}),
         (
             "documents-step",
             {"name": "label"},
@@ -76,17 +77,17 @@ def notes(row):
         ),
     ],
 )
-def test_saving_again_replaces_only_the_conflicting_value(web, store, route, query, theirs, mine):
+def test_overwriting_replaces_only_the_conflicting_value(web, store, route, query, theirs, mine):
     row = store(**WORK)
     form = open_page(web, row, route, **query)
     press(form, "Save", **theirs)
     their_work = now(row).work
 
-    page = press(form, "Save", **mine)
+    page = press(press(form, "Save", **mine), "Save")
 
     assert page.summary
     assert now(row).work == their_work
-    press(page, "Save")
+    press(page, "Overwrite with my changes")
     (saved,) = open_page(web, row, route, **query).tree.xpath("//main//form[.//@name='version']")
     values = dict(saved.form_values())
     for name, value in (theirs | mine).items():
@@ -101,8 +102,9 @@ def test_entry_that_was_changed_meanwhile_is_not_deleted_unseen(web, store):
     page = press(form, "Reset task")
 
     assert page.texts("//textarea") == ["Two risers"]
+    page = press(page, "Reset task")
     assert notes(row) == {"HD-HV1": "Two risers"}
-    press(page, "Reset task")
+    press(page, "Overwrite with my changes")
     assert notes(row) == {}
 
 
@@ -114,7 +116,7 @@ def test_entry_that_was_deleted_meanwhile_returns_only_on_request(web, store):
     page = press(form, "Save", minutes="7")
 
     assert now(row).work.additions == ()
-    press(page, "Save")
+    press(page, "Overwrite with my changes")
     assert [(task.text, task.minutes) for task in now(row).work.additions] == [(CALL.text, 7)]
 
 
