@@ -43,8 +43,9 @@ def when_ready(server: Any) -> None:
     import planner.urls  # noqa: F401
 
     gc.freeze()
-    # Plans consist of many objects without cycles, which the default threshold keeps rescanning.
-    gc.set_threshold(50_000, 2, 2)
+    # The default thresholds keep rescanning a plan's objects. With much higher ones, a single
+    # collection would double the time of a live update.
+    gc.set_threshold(5_000, 3, 30)
     gc.enable()
     # Switch threads after 1 ms instead of 5 ms. A save does many reads and writes, and after each
     # one it has to wait for any CPU-bound thread.
