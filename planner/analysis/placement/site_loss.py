@@ -89,10 +89,21 @@ def site_losses(plan: Plan) -> tuple[SiteLoss, ...]:
 
     The result is empty if the nodes are at one site, or if VMs, sizes or a node's site are missing.
     """
+    return tuple(_simulate_site_loss(plan, site) for site in _sites_to_lose(plan))
+
+
+def site_lacks_memory(plan: Plan) -> bool:
+    """Return whether the totals alone show that the grown VMs do not fit without some site."""
+    for site in _sites_to_lose(plan):
+        vms = _vms_to_keep_running(plan, _stranded_vms(plan, site))
+        if _memory_needed(vms, plan.capacity.growth) > _memory_left(plan, site):
+            return True
+    return False
+
+
+def _sites_to_lose(plan: Plan) -> list[SiteNodes]:
     sites = [site for site in site_topology(plan).places if site.nodes]
-    if len(sites) < 2 or not plan.vms or missing_fields(plan):
-        return ()
-    return tuple(_simulate_site_loss(plan, site) for site in sites)
+    return [] if len(sites) < 2 or not plan.vms or missing_fields(plan) else sites
 
 
 def worst_site_loss(plan: Plan) -> SiteLoss | None:
@@ -116,9 +127,7 @@ def _simulate_site_loss(plan: Plan, site: SiteNodes) -> SiteLoss:
     max_vcpus = None if cores is None or limit is None else cores * limit
 
     stranded = _stranded_vms(plan, site)
-    vms = {name: instance.vm for name, instance in vm_instances(plan).items()}
-    for name in stranded:
-        del vms[name]
+    vms = _vms_to_keep_running(plan, stranded)
     vcpus = sum([vm.vcpus or 0 for vm in vms.values()])
     exceeds_ratio = max_vcpus is not None and vcpus > max_vcpus + 1e-6
 
@@ -132,7 +141,7 @@ def _simulate_site_loss(plan: Plan, site: SiteNodes) -> SiteLoss:
     return SiteLoss(
         site=site.name,
         nodes=site.nodes,
-        available_gib=round(sum(node_memory(plan, node).usable_gib or 0 for node in nodes), 6),
+        available_gib=_memory_left(plan, site),
         cores=cores,
         max_vcpus=max_vcpus,
         stranded=stranded,
@@ -146,20 +155,34 @@ def _stranded_vms(plan: Plan, site: SiteNodes) -> tuple[str, ...]:
     other_nodes = bitmask(
         index for index, node in enumerate(plan.nodes) if node.name not in site.nodes
     )
-    hosts = place_all(plan).hosts
     stranded = []
     for name, vm in vm_instances(plan).items():
-        is_tied_to_site = vm.tied and hosts.get(name) in site.nodes
+        is_tied_to_site = vm.tied and place_all(plan).hosts.get(name) in site.nodes
         if is_tied_to_site or not vm.kind.nodes & other_nodes:
             stranded.append(name)
     return tuple(stranded)
 
 
+def _vms_to_keep_running(plan: Plan, stranded: tuple[str, ...]) -> dict[str, Vm]:
+    vms = {name: instance.vm for name, instance in vm_instances(plan).items()}
+    for name in stranded:
+        del vms[name]
+    return vms
+
+
+def _memory_needed(vms: dict[str, Vm], growth: Growth) -> float:
+    return round(sum([vm.memory_gib or 0 for vm in vms.values()]) * (1 + growth.memory / 100), 6)
+
+
+def _memory_left(plan: Plan, site: SiteNodes) -> float:
+    nodes = [node for node in plan.nodes if node.name not in site.nodes]
+    return round(sum(node_memory(plan, node).usable_gib or 0 for node in nodes), 6)
+
+
 def _site_load(vms: dict[str, Vm], placement: Placement, growth: Growth) -> SiteLoad:
-    memory_gib = sum([vm.memory_gib or 0 for vm in vms.values()])
     vcpus = sum([vm.vcpus or 0 for vm in vms.values()])
     return SiteLoad(
-        memory_gib=round(memory_gib * (1 + growth.memory / 100), 6),
+        memory_gib=_memory_needed(vms, growth),
         vcpus=round(vcpus * (1 + growth.vcpus / 100), 6),
         left_out=tuple(name for name in placement.not_placed if name in vms),
         proven=placement.proven,
