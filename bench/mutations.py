@@ -4,13 +4,17 @@
 
 It needs the file ``.coverage`` with a context for each test (see CONTRIBUTING.md). Each mutant is
 written to a copy of the repository, where the tests that execute its line run until one fails.
-Those tests must pass without the mutation.
+The everyday tests come first. All must pass without the mutation. A mutant that makes a test hang
+counts as caught.
 """
 
 import argparse
 import ast
+import os
 import random
+import select
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -25,6 +29,8 @@ ROOT = Path(__file__).resolve().parent.parent
 COVERAGE = ROOT / ".coverage"
 NOT_COPIED = shutil.ignore_patterns(".*", "var")
 TESTS_FAILED = 1  # pytest's exit status
+MAX_TEST_SECONDS = 120
+PYTEST = (sys.executable, "-uB", "-m", "pytest", "-q", "-p", "no:cacheprovider")
 SWAPPED: dict[type[ast.AST], type] = {
     ast.Lt: ast.LtE,
     ast.LtE: ast.Lt,
@@ -57,7 +63,7 @@ def main() -> None:
     parser.add_argument("paths", nargs="+", type=Path, help="modules or folders")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--count", type=int, default=24)
-    parser.add_argument("--max-tests", type=int, help="the limit for each mutant")
+    parser.add_argument("--max-tests", type=int, help="the limit for everyday and for slow tests")
     parser.add_argument("--only", type=int, nargs="+", help="the numbers of mutants to repeat")
     options = parser.parse_args()
     if not COVERAGE.exists():
@@ -68,15 +74,23 @@ def main() -> None:
     paths = [path.resolve().relative_to(ROOT) for path in options.paths]
     candidates = list(_mutants(paths))
     mutants = chance.sample(candidates, min(options.count, len(candidates)))
+    everyday = _everyday_tests()
     with tempfile.TemporaryDirectory() as folder:
         copy = shutil.copytree(ROOT, Path(folder) / "copy", ignore=NOT_COPIED)
         for number, mutant in enumerate(mutants, start=1):
             if options.only and number not in options.only:
                 continue
-            tests = _tests_of(mutant, coverage)[: options.max_tests]
+            tests = _tests_of(mutant, coverage)
             source, change = _mutate(mutant)
             (copy / mutant.path).write_text(source)
-            result = "caught" if tests and _fails(tests, copy) else f"SURVIVED {len(tests)} tests"
+            quick = [test for test in tests if test in everyday][: options.max_tests]
+            slow = [test for test in tests if test not in everyday][: options.max_tests]
+            if quick and fails(quick, copy):
+                result = "caught by an everyday test"
+            elif slow and fails(slow, copy):
+                result = "caught by a slow test"
+            else:
+                result = f"SURVIVED {len(quick) + len(slow)} tests"
             shutil.copy(ROOT / mutant.path, copy / mutant.path)
             print(f"{number} {result}: {mutant.path}:{mutant.line}: {change}", flush=True)
 
@@ -123,13 +137,32 @@ def _tests_of(mutant: Mutant, coverage: CoverageData) -> list[str]:
     return sorted(case_numbers, key=lambda test: case_numbers[test])
 
 
-def _fails(tests: list[str], folder: Path) -> bool:
-    command = [sys.executable, "-B", "-m", "pytest", "-xq", "-p", "no:cacheprovider", *tests]
-    run = subprocess.run(  # noqa: S603 - our own tests
-        command, cwd=folder, capture_output=True, text=True, check=False
-    )
+def _everyday_tests() -> set[str]:
+    command = [*PYTEST, "--collect-only"]
+    listing = subprocess.check_output(command, cwd=ROOT, text=True)  # noqa: S603 - our own tests
+    return set(listing.splitlines())
+
+
+def fails(tests: list[str], folder: Path, max_seconds: float = MAX_TEST_SECONDS) -> bool:
+    """Return whether one of the tests fails, or pytest reports no progress for too long."""
+    with subprocess.Popen(  # noqa: S603 - our own tests
+        [*PYTEST, "-x", *tests],
+        cwd=folder,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        start_new_session=True,
+    ) as run:
+        assert run.stdout
+        output = b""
+        while select.select([run.stdout], [], [], max_seconds)[0]:
+            if not (chunk := os.read(run.stdout.fileno(), 65_536)):
+                break
+            output += chunk
+        else:
+            os.killpg(run.pid, signal.SIGKILL)  # along with any browser or worker
+            return True
     if run.returncode > TESTS_FAILED:
-        raise SystemExit(run.stdout + run.stderr)
+        raise SystemExit(output.decode(errors="replace"))
     return run.returncode == TESTS_FAILED
 
 
