@@ -3,10 +3,13 @@
 from datetime import timedelta
 
 from planner.offers.prices import total
+from planner.services.offers.accepted import accepted_order
 from planner.services.offers.released import released_offer
+from tests.support.projects import current_status, reloaded
 
-# The default rollback periods, by the kind of task that erases the existing hosts
-ROLLBACK_DAYS = {"retire_cluster": 14, "add_node": 7}
+# The default rollback periods, by the kind of task that erases the existing hosts.
+# The kept host in these projects is emptied live, so it waits only for a day.
+ROLLBACK_DAYS = {"retire_cluster": 14, "add_node": 1}
 
 
 def no_text_is_lost(week):
@@ -39,6 +42,19 @@ def published_total_was_approved(week):
     if offer := released_offer(week.today):
         cents = total(offer, "A")
         assert cents in week.approved_totals, f"Published {cents}, approved {week.approved_totals}"
+
+
+def order_stands(week):
+    """Only a new version changes what was accepted, and when."""
+    if week.accepted_version and week.accepted_version == len(week.published_starts):
+        order = accepted_order(reloaded(week.option))
+        assert order, "The order is gone"
+        agreed = (order.offer, order.key, order.acceptance)
+        assert week.orders.setdefault(week.accepted_version, agreed) == agreed
+
+
+def project_is_closed_on_request(week):
+    assert bool(current_status(week.option).closed_at) == week.is_closed
 
 
 def hardware_of(plan):
@@ -80,6 +96,14 @@ def no_rollback_period_is_cut_short(week):
             assert task.starts_on > last_day, f"Rollback lasts until {last_day}, but {task}"
 
 
+def no_work_precedes_the_delivery(week):
+    """Work that was done with the hardware proves that it has arrived."""
+    tasks = [task for task in week.schedule.values() if task.needs_delivery]
+    if week.delivery and not any(task.done_on for task in tasks):
+        early = [task for task in tasks if task.starts_on < week.delivery]
+        assert not early, f"The delivery is on {week.delivery}, but {early}"
+
+
 def progress_brings_no_task_forward(week):
     if week.plan != week.before.plan:  # An edit may do so.
         week.planned_days = {}
@@ -110,6 +134,7 @@ DATE_INVARIANTS = (
     agreed_start_stays,
     finished_task_has_its_day,
     no_rollback_period_is_cut_short,
+    no_work_precedes_the_delivery,
     progress_brings_no_task_forward,
 )
 INVARIANTS = (
@@ -117,6 +142,8 @@ INVARIANTS = (
     progress_belongs_to_its_work,
     every_vm_moves_once,
     published_total_was_approved,
+    order_stands,
+    project_is_closed_on_request,
     hardware_changes_only_if_asked,
     *DATE_INVARIANTS,
 )

@@ -85,6 +85,7 @@ def accept(week, person):
         return
     if release.valid_until >= timezone.localdate() and week.choose(["link", "paper"]) == "link":
         projects.accept(release, person.user, "A")
+        week.is_closed = False  # The client's answer revives the project.
     elif person.post(week.url("plan-stage"), {"stage": "accepted", "option": "A"}).has_warning:
         return
     week.accepted_version = release.number
@@ -126,4 +127,4 @@ def _run_publishing_jobs(week):
         if week.start and (week.accepted_version or week.start >= timezone.localdate()):
             assert start == week.start, f"Published the start {start} instead of {week.start}"
         week.published_starts.append(start)
-        week.is_start_new, week.planned_days = False, {}
+        week.is_start_new, week.is_closed, week.planned_days = False, False, {}

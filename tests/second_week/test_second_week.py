@@ -6,6 +6,12 @@ what they did. To run other weeks than the usual ones, name their seeds:
 
     TEST_WEEKS=0-299 .venv/bin/pytest tests/second_week
 
+A year goes on from the order to the handover, a copy for another client and the next change. This
+command runs 200 years, and counts their actions:
+
+    TEST_YEARS=0-199 .venv/bin/pytest tests/second_week -k year -n auto -rP |
+        grep -o "finishes .*" | sort | uniq -c
+
 ``TEST_ROUNDS`` makes the weeks longer. A round has one action of Bob's and two of Alice's.
 
 An action is a generator that takes the week and a person. It opens a page, yields once, and then
@@ -27,6 +33,7 @@ from tests.second_week import (
     sale_actions as sale,
     wave_actions as waves,
     work_actions as work,
+    year_actions as year,
 )
 from tests.second_week.clock import pass_days
 from tests.second_week.invariants import INVARIANTS
@@ -76,13 +83,21 @@ WITH_PROPOSAL = {
     sale.accept: 8,
 }
 WITH_ORDER = {sale.revise: 8, sale.accept: 6, sale.enter_start: 4, sale.publish_with_api: 4}
+AFTER_ORDER = {
+    year.import_quote: 14,
+    year.enter_delivery: 18,
+    year.send_new_dates: 40,
+    year.close_project: 10,
+    year.reopen_project: 30,
+    year.copy_for_another_client: 4,
+}
 
 
-def seeds():
-    if chosen := os.environ.get("TEST_WEEKS"):
+def seeds(variable, count):
+    if chosen := os.environ.get(variable):
         first, _, last = chosen.partition("-")
         return range(int(first), int(last or first) + 1)
-    return range(count_cases(80, sample=5))
+    return range(count)
 
 
 def begin(week, person, weights):
@@ -121,27 +136,57 @@ def clock():
         yield traveler
 
 
-@pytest.mark.sampled(1)
-@pytest.mark.parametrize("seed", seeds())
-@pytest.mark.usefixtures("stub_proposal_pdf")
-def test_what_people_entered_and_agreed_stays(seed, clock, team, alice, bob, monkeypatch):
+@pytest.fixture
+def project(seed):
+    return list(BY_PROJECT)[seed % len(BY_PROJECT)]
+
+
+@pytest.fixture
+def week(seed, project, clock, team, alice, bob, monkeypatch, stub_proposal_pdf):
     team.memberships.update(role="owner")  # Each can approve, and needs an approval to publish.
-    project = list(BY_PROJECT)[seed % len(BY_PROJECT)]
     option = projects.store(project, team, alice)
     week = Week(option, [alice, bob], Random(seed), monkeypatch, clock)  # noqa: S311
     week.log(f"The project is {project.__name__}")
-    quick, slow = week.people
-    first_actions, sale_weights = opening(week, project, seed)
-    weights = Counter(ANY_WEEK) + Counter(BY_PROJECT[project]) + Counter(sale_weights)
-    for action in first_actions:
-        waiting = action(week, slow)
-        next(waiting)
-        finish(week, slow, waiting)
+    return week
 
-    rounds = ROUNDS - 1 if week.accepted_version else ROUNDS  # The sale takes a round's time.
+
+def do_in_turn(week, actions):
+    person = week.people[1]
+    for action in actions:
+        waiting = action(week, person)
+        for _ in waiting:
+            finish(week, person, waiting)
+
+
+def do_at_random(week, project, further_weights, rounds):
+    quick, slow = week.people
+    weights = Counter(ANY_WEEK) + Counter(BY_PROJECT[project]) + Counter(further_weights)
     for _ in range(rounds):
         stale = begin(week, slow, weights)
         for _ in range(2):
             pass_days(week, week.random.choice(DAYS_BETWEEN))
             finish(week, quick, begin(week, quick, weights))
         finish(week, slow, stale)
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("seed", seeds("TEST_WEEKS", count_cases(80, sample=5)))
+def test_what_people_entered_and_agreed_stays(seed, project, week):
+    first_actions, sale_weights = opening(week, project, seed)
+    do_in_turn(week, first_actions)
+
+    rounds = ROUNDS - 1 if week.accepted_version else ROUNDS  # The sale takes a round's time.
+    do_at_random(week, project, sale_weights, rounds)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", seeds("TEST_YEARS", count_cases(28, sample=2)))
+def test_order_stands_through_a_year(project, week):
+    window = week.random.choice([[], [work.set_window]])
+    do_in_turn(week, [*window, sale.create_proposal, year.import_quote, sale.send, sale.accept])
+    do_in_turn(week, [year.enter_delivery])
+
+    do_at_random(week, project, AFTER_ORDER, ROUNDS)
+
+    do_in_turn(week, [year.reopen_project, year.finish_build, year.copy_for_another_client])
+    do_in_turn(week, [year.add_node_a_year_later])

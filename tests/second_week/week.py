@@ -31,6 +31,7 @@ class DatedTask(NamedTuple):
     starts_on: date
     ends_on: date
     window: date | None
+    needs_delivery: bool
     done_on: date | None  # from the week's record, whereas the other days are the product's
 
 
@@ -60,6 +61,9 @@ class Week:
         self.is_start_new = False  # It was entered after the last publication.
         self.published_starts = []  # the start that each version must have
         self.accepted_version = 0
+        self.orders = {}  # what the client agreed to, by version
+        self.delivery = None  # the supplier's date
+        self.is_closed = False
         self.asked_hardware = set()  # what the current action may change
 
         self.look()
@@ -91,7 +95,12 @@ class Week:
         for task, shown in zip(self.board.tasks, dated, strict=True):
             if shown.starts_on:
                 self.schedule[task.work] = DatedTask(
-                    shown.kind, shown.starts_on, shown.ends_on, shown.window, self.done_on(task)
+                    shown.kind,
+                    shown.starts_on,
+                    shown.ends_on,
+                    shown.window,
+                    shown.needs_delivery,
+                    self.done_on(task),
                 )
 
     def done_on(self, task):

@@ -22,7 +22,7 @@ def tick_steps(week, person):
     if not boxes:
         return
     yield
-    _tick(week, person, seen, boxes)
+    tick(week, person, seen, boxes)
 
 
 def finish_tasks(week, person):
@@ -38,7 +38,7 @@ def finish_tasks(week, person):
     yield
     if days_late is not None and (task := week.schedule.get(last.work)):
         pass_days(week, (task.ends_on - timezone.localdate()).days + days_late)
-    _tick(week, person, seen, dict(box for step in steps for box in step.boxes.items()))
+    tick(week, person, seen, dict(box for step in steps for box in step.boxes.items()))
 
 
 def correct_completion_date(week, person):
@@ -58,7 +58,7 @@ def correct_completion_date(week, person):
                 week.ticked_on[tick] = day
 
 
-def _tick(week, person, seen, boxes):
+def tick(week, person, seen, boxes):
     is_current = week.board is seen
     reply = person.submit(next(seen.steps[0].row.iterancestors("form")), {"done": list(boxes)})
     ticks = set().union(*boxes.values())
