@@ -233,6 +233,11 @@ def improve_running_cluster(reader: Reader) -> None:
     reader.files["sample-change-plan.pdf"] = reader.download("Download change plan")
 
 
+def list_plans(reader: Reader) -> None:
+    reader.select("link", "Plans")
+    reader.take_picture("plans", down_to="main table")
+
+
 def main() -> None:
     """Follow the tutorial, then write the files and print their sizes."""
     os.environ.pop("DATABASE_URL", None)  # the example account must never reach a real database
@@ -250,6 +255,7 @@ def main() -> None:
         simulate_failure(reader)
         link = send_proposal(reader)
         improve_running_cluster(reader)
+        list_plans(reader)
         open_as_client(reader, link)  # last, because it signs out
         browser.close()
     for name, content in reader.files.items():
