@@ -7,7 +7,9 @@ import pytest
 import clusterwright
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.analysis.placement.unplaced_vms import certainly_lacks_room
+from planner.change_plan.guesses.headroom import headroom_statements
 from planner.documents.build_plan import build_plan
+from planner.documents.chapters.overview import overview
 from planner.documents.html import document_html
 from planner.documents.open_questions import open_questions
 from planner.documents.proposal.preparation import document, prepare
@@ -199,3 +201,24 @@ def test_totals_prove_a_shortage_exactly_where_equal_vms_do_not_fit(vm_count, si
     plan = running("2 x 16 cores, 256 GB", f"{vm_count} x {size}")
 
     assert certainly_lacks_room(plan, 1) is not placement_tolerance(plan).fits
+
+
+def test_summary_and_json_of_a_change_assume_only_what_fits_and_matters():
+    today = running("2 x 8 cores, 128 GB", "24 x 4/8/100", switches=2)
+    grown = clusterwright.changes(today, add_nodes=1)
+    report = check(grown.plan)
+    statements = headroom_statements(grown.plan, report.eased)
+
+    stated = {guess["key"]: guess["statement"] for guess in assumptions(grown)}
+    summary = repr(overview(grown.plan, report, INFO))
+
+    assert statements.keys() == {"growth", "vcpu-ratio"}
+    for key, statement in statements.items():
+        assert statement in stated[key]
+        assert statement in summary
+    recabled = clusterwright.changes(today, replace=["switches"])
+    assert statements.keys().isdisjoint(guess["key"] for guess in assumptions(recabled))
+
+
+def assumptions(change):
+    return [guess for guess in change.as_json()["assumptions"] if "key" in guess]

@@ -1,6 +1,6 @@
-"""Asks about the assumed growth and vCPU limit where the hardware has no room for them."""
+"""Words the assumed growth and vCPU limit where the hardware has no room for them."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from planner.change_plan.guesses.model import OpenGuess
 from planner.change_plan.guesses.statements import growth_licenses
@@ -13,11 +13,14 @@ def with_headroom(
     guesses: Sequence[OpenGuess], plan: Plan, eased_plan: Plan
 ) -> tuple[OpenGuess, ...]:
     """Return the guesses, in which those that do not fit say what the hardware has room for."""
-    by_key = {guess.fact.key: guess for guess in guesses}
+    by_key = {guess.fact.key: guess for guess in unfitting_guesses(plan, eased_plan)}
+    return tuple(by_key.get(guess.fact.key, guess) for guess in guesses)
+
+
+def unfitting_guesses(plan: Plan, eased_plan: Plan) -> Iterator[OpenGuess]:
     for key, statement in headroom_statements(plan, eased_plan).items():
         licenses = growth_licenses(plan) if key == "growth" else ""
-        by_key[key] = OpenGuess(FACT_BY_KEY[key], statement + licenses)
-    return tuple(by_key.values())
+        yield OpenGuess(FACT_BY_KEY[key], statement + licenses)
 
 
 def headroom_statements(plan: Plan, eased_plan: Plan) -> dict[str, str]:
