@@ -158,8 +158,8 @@ def cores_to_buy(plan: Plan) -> int:
 
 def unlicensed_cores(today: Plan) -> int:
     """Return how many of a running cluster's cores the stated number of licenses leaves out."""
-    stated = today.licenses
-    if stated is None or stated.cores is None:
+    stated, owned = today.licenses, owned_licenses(today)
+    if stated is None or stated.cores is None or not (owned and owned.edition):
         return 0
     # An assumed version must not make the licenses look too old.
     version = stated.version or cast(LicensedVersion, VERSIONS[-1])
