@@ -134,6 +134,16 @@ class Recommendation:
             problem for problem in problems(self._after.plan, self.report) if problem.is_fault
         )
 
+    @property
+    def unsolved(self) -> tuple[Problem, ...]:
+        """Return the remaining problems of the design for which there is no change to decline."""
+        declined = {fault_key(fault) for change in self._declined for fault in change.resolves}
+        return tuple(
+            problem
+            for problem in self.remaining
+            if not problem.is_observed and declined.isdisjoint(map(fault_key, problem.findings))
+        )
+
     def select(self, keys: Collection[str]) -> Recommendation:
         """Apply only the changes with these keys, and check the result again.
 

@@ -5,6 +5,7 @@ from django.urls import reverse
 
 from planner.core.paths import with_value
 from planner.models import Plan as PlanRow
+from planner.recommendation.declining import with_declined
 from planner.services.plans.stored_plan import snapshot
 from planner.sizing import quick_start
 from tests.recommendation.designs import drawn_design, faults
@@ -178,3 +179,10 @@ def test_problem_that_the_changes_leave_is_listed_before_their_button(
     links = page.tree.xpath(f"{listed}[following-sibling::*[@class='step-nav']]//li/a")
     assert any("DEP" in link.text or "Execution" in link.text for link in links) != has_dep
     assert page.tree.xpath("//input[@name='change']")
+
+
+def test_problem_of_a_declined_change_is_not_listed_as_having_no_change(web, store):
+    page = open_step(web, store(with_declined(drawn_design(), "ports")), "build-plan")
+
+    assert page.texts("//*[@class='declined-change']")
+    assert not page.texts("//*[@id='unsolved']")
