@@ -54,6 +54,14 @@ class WorkForm(forms.Form):
         """Update posted rows that are not among the form's fields, and describe any conflicts."""
         return ()
 
+    @property
+    def is_deletion(self) -> bool:
+        return "delete" in self.data and bool(self.delete_label)
+
+    @property
+    def overwrite_label(self) -> str:
+        return f"{self.delete_label} anyway" if self.is_deletion else "Overwrite with my changes"
+
     def hold_back(self, message: str) -> None:
         """Neither save nor delete anything until the user has read a message."""
         self.is_held_back = True

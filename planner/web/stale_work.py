@@ -26,7 +26,6 @@ from planner.web.recovered_input import take_input
 IS_GONE = "The task or step that you selected is no longer in the plan."
 IS_REGROUPED = "The wave that you selected now has other VMs."
 OVERWRITE = "overwrite"
-HOW_TO_OVERWRITE = "To go ahead anyway, select Overwrite with my changes."
 Form_co = TypeVar("Form_co", bound=WorkForm, covariant=True)
 
 
@@ -72,7 +71,7 @@ def current_form(
     if not (request.htmx or OVERWRITE in (data.get("save"), data.get("delete"))):
         form.conflict = form.conflict or data.get("conflict", "")
     if form.conflict:
-        form.hold_back(f"{form.conflict} {HOW_TO_OVERWRITE}")
+        form.hold_back(f"{form.conflict} To go ahead, select {form.overwrite_label}.")
     form.seen_work = seen.plan.work
     values = sorted(item for item in data.lists() if item[0] != "csrfmiddlewaretoken")
     form.submission_id = sha256(repr(values).encode()).hexdigest()[:8]

@@ -102,9 +102,9 @@ def test_entry_that_was_changed_meanwhile_is_not_deleted_unseen(web, store):
     page = press(form, "Reset task")
 
     assert page.texts("//textarea") == ["Two risers"]
-    page = press(page, "Reset task")
+    page = press(page, "Save")
     assert notes(row) == {"HD-HV1": "Two risers"}
-    press(page, "Overwrite with my changes")
+    press(press(page, "Reset task"), "Reset task anyway")
     assert notes(row) == {}
 
 
