@@ -154,13 +154,17 @@ def fails(tests: list[str], folder: Path, max_seconds: float = MAX_TEST_SECONDS)
     ) as run:
         assert run.stdout
         output = b""
-        while select.select([run.stdout], [], [], max_seconds)[0]:
-            if not (chunk := os.read(run.stdout.fileno(), 65_536)):
-                break
-            output += chunk
-        else:
-            os.killpg(run.pid, signal.SIGKILL)  # along with any browser or worker
-            return True
+        try:
+            while select.select([run.stdout], [], [], max_seconds)[0]:
+                if not (chunk := os.read(run.stdout.fileno(), 65_536)):
+                    run.wait()
+                    break
+                output += chunk
+            else:
+                return True
+        finally:
+            if run.returncode is None:  # It hangs, or the user has pressed Ctrl+C.
+                os.killpg(run.pid, signal.SIGKILL)
     if run.returncode > TESTS_FAILED:
         raise SystemExit(output.decode(errors="replace"))
     return run.returncode == TESTS_FAILED
