@@ -7,7 +7,7 @@ import pytest
 from planner import plan_json
 from planner.analysis.capacity.owned_licenses import unlicensed_cores
 from planner.core.assumptions import is_assumed
-from planner.core.paths import with_value
+from planner.core.paths import change_part
 from planner.designer.questions.question import AnswersError
 from planner.schema import OwnedLicenses
 from planner.sizing import quick_start
@@ -105,6 +105,6 @@ def test_running_cluster_names_the_cores_without_a_license(web, store, system, o
 
 
 def test_licenses_of_an_unknown_edition_are_not_held_against_mixed_nodes():
-    today = with_value(running(), "nodes/HV01/edition", "standard")
+    today = change_part(running(), "nodes/HV01", edition="standard")
 
     assert unlicensed_cores(owning(today, "volume", cores=500)) == 0
