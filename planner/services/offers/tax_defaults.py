@@ -9,6 +9,11 @@ from planner.offers.schema import Offer
 SECOND_TAX = ("second_tax_name", "second_tax_percent", "second_tax_on")
 
 
+def taxes_of(offer: Offer) -> dict[str, Any]:
+    names = ("tax_name", "vat_percent", "tax_on", *SECOND_TAX)
+    return {name: getattr(offer, name) for name in names}
+
+
 def suggested_taxes(
     company: CompanyDetails, currency: str, earlier_offers: Iterable[Offer]
 ) -> dict[str, Any]:
@@ -17,8 +22,7 @@ def suggested_taxes(
     has_own_rate = company.vat_percent is not None
     has_two_names = last.second_tax_name or company.second_tax_name
     if has_two_names and last.charged_taxes and not has_own_rate:  # Rates keep their names.
-        names = ("tax_name", "vat_percent", "tax_on", *SECOND_TAX)
-        return {name: getattr(last, name) for name in names}
+        return taxes_of(last)
     is_decided = company.tax_on and has_own_rate
     is_on_goods = company.tax_on == "goods" or (last.taxes_only_goods and not is_decided)
     taxes = {

@@ -9,18 +9,20 @@ from django.utils import timezone
 from planner.documents.build_progress import step_progress
 from planner.models import Guest, Plan as PlanRow, Project
 from planner.offers.purchases import purchases
-from planner.schema import Client
+from planner.offers.schema import Buyer
+from planner.schema import Client, MaintenanceWindow
 from planner.services.build_records import mark_tasks_complete
 from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.clients import client_named
 from planner.services.clients.retention import erase_client
 from planner.services.offers.first_offer import create_first_offer
-from planner.services.offers.storing import current_offer, read_offer
+from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.recycle_bin import move_to_recycle_bin
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import become_today
 from planner.services.projects.stages import enter_stage
 from planner.sizing import quick_start
+from tests.change_plan.own_work import with_work
 from tests.support.kept_hosts import one_kept_host
 from tests.support.projects import a_project, accept, current_status, release, reloaded, save
 from tests.support.purchases import ordered
@@ -277,3 +279,37 @@ def test_erasing_the_client_covers_both_projects(web, team, alice, built):
 
     assert erase_client(team=team, client=client_named("Elm Clinic"), by=alice) == 2
     assert not PlanRow.objects.exists()
+
+
+def test_change_keeps_the_clients_terms_holidays_and_window(web, team, alice):
+    window = MaintenanceWindow(days=("sunday",), starts="20:00", hours=8, first_day="2027-03-07")
+    plan = with_work(quick_start(ELM), holidays="CA-SK", window=window)
+    built = sold(team, alice, plan)
+    terms = {
+        "currency": "CAD",
+        "tax_name": "GST",
+        "vat_percent": 5,
+        "second_tax_name": "PST",
+        "second_tax_percent": 6,
+        "second_tax_on": "goods",
+        "date_style": "month_first",
+        "day_rate_cents": 150_000,
+        "client": Buyer(signatory="Dana Roy", address="1 Elm Street"),
+    }
+    revise(built, alice, **terms)
+    other = create_plan(team=team, plan=quick_start({"client": "Oak"}), by=alice)
+    create_first_offer(row=other, by=alice)
+    revise(other, alice, currency="EUR", vat_percent=19, day_rate_cents=90_000)
+
+    option = press(overview(web, built), "Plan a change").row
+    offer = read_offer(create_first_offer(row=option.proposal_plan, by=alice))
+
+    assert {name: getattr(offer, name) for name in terms} == terms
+    work = option.document.work
+    assert (work.holidays, work.window) == ("CA-SK", replace(window, first_day=None))
+
+
+def revise(row, by, **values):
+    stored = current_offer(row)
+    offer = replace(read_offer(stored), **values)
+    save_offer(stored=stored, offer=offer, version=stored.version, by=by)
