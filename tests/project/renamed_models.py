@@ -22,6 +22,7 @@ OLD_FIELDS = {
 }
 ADDED_LATER = {
     ("ClientReply", "optional_items"),
+    ("ClientReply", "purchase_order"),
     ("Export", "typed_fault"),
     ("Release", "sent_at"),
     ("TeamBranding", "paper"),

@@ -7,6 +7,7 @@ import pytest
 
 import clusterwright
 from planner.change_plan.guesses import open_guesses
+from planner.change_plan.guesses.headroom import with_headroom
 from planner.documents.open_questions import due_questions
 from planner.documents.proposal.english.basis import exclusions, plan_questions
 from planner.documents.proposal.english.offered_work import tests_left_out as boxes_of
@@ -73,6 +74,7 @@ def test_published_proposal_keeps_its_questions_and_a_former_one_its_figures():
 
 def test_points_to_confirm_state_the_same_headroom_as_the_proposal():
     plan = repair()
-    statements = {guess.fact.key: guess.statement for guess in open_guesses(plan)}
+    guesses = with_headroom(open_guesses(plan), plan, check(plan).eased)
+    statements = {guess.fact.key: guess.statement for guess in guesses}
 
     assert f" {proposal_of(plan).best.growth_percent:g}%" in statements["growth"]

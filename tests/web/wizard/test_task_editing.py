@@ -117,7 +117,7 @@ def test_conflicting_note_shows_both_texts(web, row, bob):
     page = press(mine, "Save task", note="Mine")
 
     assert "Theirs" in " ".join(page.summary)
-    press(page, "Save task")
+    press(page, "Overwrite with my changes")
     assert [edit.note for edit in stored(row).work.edits] == ["Mine"]
 
 
