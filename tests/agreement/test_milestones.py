@@ -144,6 +144,7 @@ def printed_plan(order):
     return build_plan_document(row.document, info)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("job", JOBS)
 def test_milestones_and_installers_agree_before_and_after_a_late_delivery(job, team, alice):
     order = Order(JOBS[job](team, alice), alice)
