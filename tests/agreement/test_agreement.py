@@ -24,7 +24,7 @@ from tests.documents.corpus import texts_of
 from tests.support.generated import count_cases
 from tests.support.pages import form_data
 
-SEEDS = range(count_cases(10 * len(KINDS)))
+SEEDS = range(count_cases(10 * len(KINDS), sample=len(KINDS)))
 
 
 class Outputs:

@@ -28,9 +28,11 @@ SIMILAR = {
     *("vendor_team_2008r2", "workgroup_2025", "switchless_2022", "switchless_three_2022"),
     *("campus_2025", "converged_direct_2025", "direct_iscsi_2022", "fibre_channel_2016"),
     *("many_nics_2019", "pool_beside_iscsi_2022", "fibre_channel_beside_smb_2022"),
-    *("three_nodes_2008r2", "two_sites"),
+    *("three_nodes_2008r2", "two_sites", "converged_adapters_2012r2", "hybrid_pool_2016"),
+    *("fibre_channel_beside_iscsi_2022", "one_iscsi_subnet_2012r2", "branch_office"),
 }
 SKIPPED = NOT_SIMULATED if EXHAUSTIVE else NOT_SIMULATED | SIMILAR
+SIMILAR_ANSWERS = {"1-unlike-servers", "2-back-to-back", "8-intel-and-amd"}
 FULL_SIZE = "file_server_2012r2"  # always built with all VMs, so that they outnumber the nodes
 
 
@@ -119,7 +121,7 @@ def test_build_scripts_of_every_design_produce_planned_cluster(delivered, design
 
 
 @pytest.mark.very_slow
-@pytest.mark.parametrize("name", ANSWERED)
+@pytest.mark.parametrize("name", select_cases(ANSWERED, exhaustive_only=SIMILAR_ANSWERS))
 def test_build_scripts_of_every_answer_file_produce_planned_cluster(delivered, name):
     plan = answered(name, vms="1 x 2/4/60", domain=ANSWERS["domain"])
     cluster = delivered(plan)

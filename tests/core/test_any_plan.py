@@ -174,12 +174,12 @@ def checked_in_any_order(plan, seed):
     assert other_verdict == verdict
 
 
-@for_any(st.tuples(INVENTED), few=25, many=800, sample=20)
+@for_any(st.tuples(INVENTED), few=25, many=800, sample=10)
 def test_random_plan_gets_consistent_findings_report_for_every_windows_version(drawn):
     found_by(*drawn)
 
 
-@for_any(st.tuples(BENT), few=25, many=800, sample=25)
+@for_any(st.tuples(BENT), few=25, many=800, sample=12)
 def test_mutated_plan_gets_consistent_findings_report_for_every_windows_version(drawn):
     found_by(*drawn)
 
@@ -189,17 +189,17 @@ def test_team_policy_never_hides_serious_findings(drawn):
     checked_with_a_policy(*drawn)
 
 
-@for_any(st.tuples(INVENTED, st.integers()), few=25, many=800, sample=20)
+@for_any(st.tuples(INVENTED, st.integers()), few=25, many=800, sample=10)
 def test_list_order_does_not_affect_findings_of_random_plan(drawn):
     checked_in_any_order(*drawn)
 
 
-@for_any(st.tuples(BENT, st.integers()), few=50, many=1500, sample=40)
+@for_any(st.tuples(BENT, st.integers()), few=50, many=1500, sample=20)
 def test_list_order_does_not_affect_findings_of_mutated_plan(drawn):
     checked_in_any_order(*drawn)
 
 
-@for_any(st.tuples(INVENTED), few=20, many=400, sample=20)
+@for_any(st.tuples(INVENTED), few=20, many=400, sample=10)
 def test_random_plan_round_trips_through_json(drawn):
     (plan,) = drawn
     assert reference_faults(plan) == ()

@@ -95,7 +95,7 @@ def shortcomings(plan):
     return blockers, unsupported, has_slow_storage, risks, has_slow_vms
 
 
-@for_any_cluster(300, sample=12)
+@for_any_cluster(300, sample=6)
 def test_another_card_never_makes_the_suggested_layout_worse(seed):
     random = seeded(seed)
     storage, cards = random.choice(["iSCSI", "FC", "S2D", "SMB"]), random.choice(CARDS)

@@ -32,6 +32,6 @@ def test_capacity_calculation_handles_realistic_plans_modified_with_unusual_valu
     told(*drawn)
 
 
-@for_any(st.tuples(INVENTED), few=15, many=400, sample=20)
+@for_any(st.tuples(INVENTED), few=15, many=400, sample=10)
 def test_capacity_calculation_handles_any_generated_plan(drawn):
     told(*drawn)

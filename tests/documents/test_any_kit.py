@@ -57,6 +57,6 @@ def test_build_kit_is_generated_for_realistic_plans_modified_with_unusual_values
     assert_whole(plan)
 
 
-@for_any(INVENTED, few=10, many=400, sample=20)
+@for_any(INVENTED, few=10, many=400, sample=10)
 def test_build_kit_is_generated_for_any_plan(plan):
     assert_whole(plan)

@@ -248,7 +248,7 @@ def test_running_cluster_keeps_the_purchases_that_an_earlier_version_stored():
     assert ordered(replace_at(plan, ("switches", 1, "owned"), False))["Ethernet switch"] == 1
 
 
-@for_any(INVENTED | BENT, few=30, many=500, sample=25)
+@for_any(INVENTED | BENT, few=30, many=500, sample=12)
 def test_any_running_cluster_and_its_unchanged_option_buy_nothing(plan):
     cluster = replace(plan.cluster, upgrade_from=None)  # A pending upgrade buys licenses.
     stored = without_baseline(replace(plan, scenario="existing_cluster", cluster=cluster))

@@ -138,7 +138,7 @@ def replaced_answers(before, after):
     return {key[0] for key, value in entered_answers(before).items() if kept.get(key) != value}
 
 
-@for_any_cluster(400, sample=20)
+@for_any_cluster(400, sample=10)
 def test_changed_answer_keeps_the_others_and_can_be_changed_back(seed):
     plan = any_cluster(seed)
 

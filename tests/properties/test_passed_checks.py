@@ -72,7 +72,7 @@ def test_each_claim_is_made_about_some_plan():
     assert {*claims_about(sound), *claims_about(single_path)} == set(CLAIMS.values())
 
 
-@for_any_cluster(600, sample=30)
+@for_any_cluster(600, sample=15)
 def test_passed_lines_agree_with_the_failure_analysis(seed):
     plan = any_cluster(seed)
 

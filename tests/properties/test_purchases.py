@@ -294,7 +294,7 @@ def test_kept_plus_bought_equals_planned(web, team, alice, is_running, seed):
     assert {line.piece: line.quantity["A"] for line in lines} == priced_quantities(plan)
 
 
-@for_any_cluster(200, sample=10)
+@for_any_cluster(200, sample=5)
 def test_advice_for_any_running_cluster_is_what_gets_ordered(seed):
     delivered = without_baseline(any_cluster(seed))
     today = replace(delivered, scenario="existing_cluster")

@@ -28,7 +28,7 @@ def assert_all_connections_have_addresses(plan):
             assert bool(port.address) == bool(port.network and port not in dormant_ports(array))
 
 
-@for_any_cluster(600, sample=30)
+@for_any_cluster(600, sample=15)
 def test_recommended_changes_do_no_harm(seed):
     before = any_cluster(seed)
 

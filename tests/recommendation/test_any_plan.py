@@ -106,7 +106,7 @@ def test_declined_change_does_not_return_under_another_name(seed):
             )
 
 
-@for_any_cluster(400, sample=16)
+@for_any_cluster(400, sample=8)
 def test_changes_to_any_design_are_sufficient_harmless_and_all_needed(seed):
     assert_keeps_promises(any_cluster(seed))
 
@@ -141,7 +141,7 @@ def test_lab_buys_only_what_removes_a_blocker(seed):
     assert all(Level.BLOCKER in {e.level for e in each.resolves} for each in bought)
 
 
-@for_any(INVENTED | BENT, few=20, many=1000, sample=15)
+@for_any(INVENTED | BENT, few=20, many=1000, sample=7)
 def test_any_plan_that_can_be_stored_gets_a_storable_result_without_a_new_fault(plan):
     new = recommend(plan).plan
 

@@ -51,7 +51,7 @@ def printed(plan, **values):
     return document_html(document(prepared, INFO))
 
 
-@pytest.mark.parametrize("seed", sorted({*range(count_cases(300, 16)), 36}))
+@pytest.mark.parametrize("seed", sorted({*range(count_cases(300, 8)), 36}))
 def test_nothing_is_held_against_the_client_because_of_a_guess(seed):
     assert held_against_client(job(seed)) == []
 

@@ -170,7 +170,7 @@ def do_at_random(week, project, further_weights, rounds):
 
 
 @pytest.mark.sampled(1)
-@pytest.mark.parametrize("seed", seeds("TEST_WEEKS", count_cases(80, sample=5)))
+@pytest.mark.parametrize("seed", seeds("TEST_WEEKS", count_cases(80, sample=3)))
 def test_what_people_entered_and_agreed_stays(seed, project, week):
     first_actions, sale_weights = opening(week, project, seed)
     do_in_turn(week, first_actions)

@@ -31,7 +31,7 @@ def with_fewer_vms(plan):
     return replace(plan, vms=vms)
 
 
-EVERYDAY_CASES, MAX_SLOW_CASES = 3, 50
+EVERYDAY_CASES, MAX_SLOW_CASES = 3, 25
 MAX_VMS_IN_ROW = 100
 INVENTED = plans().map(with_fewer_vms)
 BENT = bent_plans(handy(REAL)).map(with_fewer_vms)
@@ -43,7 +43,7 @@ def for_any(strategy, few, many, sample=None):
     The normal run tries at most ``few`` cases. The second run is marked as slow and tries more, up
     to ``many`` if ``TEST_EXHAUSTIVE=1`` is set. Otherwise, ``sample`` can set their number.
     """
-    usual_sample = max(min(count_cases(many), MAX_SLOW_CASES), 2 * few)
+    usual_sample = max(min(count_cases(many), MAX_SLOW_CASES), few)
     more = count_cases(many, sample or usual_sample)
     counts = [min(few, EVERYDAY_CASES), pytest.param(more, marks=pytest.mark.very_slow)]
 

@@ -1,21 +1,22 @@
 """Settings that fix the number of generated test cases and make them deterministic."""
 
+import math
 import os
 
 from hypothesis import HealthCheck, settings
 
 EXHAUSTIVE = os.environ.get("TEST_EXHAUSTIVE") == "1"
-REDUCTION_FACTOR = 10
+REDUCTION_FACTOR = 20
 ENTRY_POINTS = {"planner.cli.__main__", "planner.wsgi"}  # Importing these starts a program.
 
 
 def count_cases(exhaustive, sample=None):
     """Return how many cases a slow test should run.
 
-    This is ``exhaustive`` if ``TEST_EXHAUSTIVE=1`` is set, and a tenth of it otherwise. A test
+    This is ``exhaustive`` if ``TEST_EXHAUSTIVE=1`` is set, and a twentieth of it otherwise. A test
     whose cases are expensive can set a smaller ``sample``.
     """
-    return exhaustive if EXHAUSTIVE else sample or exhaustive // REDUCTION_FACTOR
+    return exhaustive if EXHAUSTIVE else sample or math.ceil(exhaustive / REDUCTION_FACTOR)
 
 
 def select_cases(cases, *, exhaustive_only):

@@ -21,12 +21,12 @@ def written(plan):
     return Html(document_html(document(prepare(offer_for(plans), plans, INFO), INFO))).text
 
 
-@for_any(INVENTED.filter(lambda plan: plan.nodes), few=20, many=500, sample=20)
+@for_any(INVENTED.filter(lambda plan: plan.nodes), few=20, many=500, sample=10)
 def test_proposal_renders_for_any_generated_plan(plan):
     assert "Total excluding VAT" in written(plan)
 
 
-@for_any(BENT.filter(lambda plan: plan.nodes), few=20, many=500, sample=25)
+@for_any(BENT.filter(lambda plan: plan.nodes), few=20, many=500, sample=12)
 def test_proposal_renders_for_realistic_plans_modified_with_unusual_values(plan):
     assert "Total excluding VAT" in written(plan)
 

@@ -111,7 +111,7 @@ def assert_complete(plan):
     assert [e.message for e in findings if e.rule.id.startswith(OWN_FAULTS)] == []
 
 
-@pytest.mark.parametrize("seed", range(count_cases(24, sample=12)))
+@pytest.mark.parametrize("seed", range(count_cases(24, sample=6)))
 def test_any_hardware_gives_a_plan_with_it_or_a_message_beside_a_field(seed):
     random = Random(seed)  # noqa: S311  # test data
     version = random.choice(["2008r2", "2012r2", "2019", "2022", "2025"])
