@@ -5,13 +5,13 @@ from dataclasses import replace
 
 from planner.analysis.connections.storage_paths import stack_of
 from planner.core.grouping import by_key
-from planner.core.paths import Names, change_part, map_parts, path
+from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.core.purchase_marking import with_purchases_marked
 from planner.designer.assumptions import assume_changes
 from planner.designer.second_room import LINK_CABLES
 from planner.designer.stages.switches import switch_features
-from planner.schema import Switch
+from planner.schema import NicTeam, Switch
 
 
 def with_new_switches(plan: Plan, names: Collection[str]) -> Plan:
@@ -59,9 +59,12 @@ def without_stacks(plan: Plan, names: Collection[str]) -> Plan:
 
 def with_independent_teams(plan: Plan) -> Plan:
     """End the link aggregation that cannot span independent switches."""
-    for name in spanning_channels(plan):
-        plan = change_part(plan, path("teams", name), mode="switch_independent")
-    return plan
+    names = spanning_channels(plan)
+
+    def convert(_: Names, team: NicTeam) -> NicTeam:
+        return replace(team, mode="switch_independent") if team.name in names else team
+
+    return map_parts(plan, "teams/*", convert)
 
 
 def spanning_channels(plan: Plan) -> list[str]:
