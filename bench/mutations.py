@@ -12,6 +12,7 @@ import argparse
 import ast
 import os
 import random
+import re
 import select
 import shutil
 import signal
@@ -29,7 +30,7 @@ ROOT = Path(__file__).resolve().parent.parent
 COVERAGE = ROOT / ".coverage"
 NOT_COPIED = shutil.ignore_patterns(".*", "var")
 TESTS_FAILED = 1  # pytest's exit status
-MAX_TEST_SECONDS = 120
+MAX_TEST_SECONDS = 300  # The longest test takes about two minutes.
 PYTEST = (sys.executable, "-uB", "-m", "pytest", "-q", "-p", "no:cacheprovider")
 SWAPPED: dict[type[ast.AST], type] = {
     ast.Lt: ast.LtE,
@@ -126,7 +127,10 @@ def _mutate(mutant: Mutant) -> tuple[str, str]:
 
 
 def _tests_of(mutant: Mutant, coverage: CoverageData) -> list[str]:
-    """Return the first case of each test that executes the line, then the second, and so on."""
+    """Return the first case of each test that executes the line, then the second, and so on.
+
+    Tests whose names resemble the module's come first, because they are the most likely to fail.
+    """
     contexts = coverage.contexts_by_lineno(str(ROOT / mutant.path)).get(mutant.line, [])
     case_counts: Counter[str] = Counter()
     case_numbers = {}
@@ -134,7 +138,12 @@ def _tests_of(mutant: Mutant, coverage: CoverageData) -> list[str]:
         function = test.partition("[")[0]
         case_counts[function] += 1
         case_numbers[test] = case_counts[function]
-    return sorted(case_numbers, key=lambda test: case_numbers[test])
+    words = set(re.findall("[a-z]+", str(mutant.path.with_suffix(""))))
+
+    def rank(test: str) -> tuple[int, int]:
+        return case_numbers[test], -len(words.intersection(re.findall("[a-z]+", test)))
+
+    return sorted(case_numbers, key=rank)
 
 
 def _everyday_tests() -> set[str]:
