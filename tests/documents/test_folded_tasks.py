@@ -289,3 +289,12 @@ def test_shared_cable_step_and_its_rollback_are_limited_to_the_drained_node():
     for block in (step, undo):
         assert isinstance(block.body[0], Caution)
         assert "only the drained node's cables" in block.body[0].text
+
+
+def test_only_a_repeated_step_labels_its_boxes():
+    steps = blocks_of(more_memory())
+
+    labels = {tuple(box.label for box in step.boxes) for step in steps}
+
+    assert steps[0].boxes[0].label == ""
+    assert any(len(each) == len(more_memory().nodes) and all(each) for each in labels)

@@ -16,6 +16,7 @@ from planner.documents.open_questions import open_questions
 from planner.documents.pdf.child import typesetter
 from planner.documents.proposal.english.basis import plan_questions
 from planner.documents.proposal.english.publishing import offer_to_publish
+from planner.documents.proposal.english.summary import why_now
 from planner.documents.proposal.preparation import (
     document,
     gather_facts,
@@ -27,7 +28,7 @@ from planner.documents.proposal.proposal import Proposal
 from planner.offers import offer_json
 from planner.offers.move_costs import totals
 from planner.offers.prices import sums, total
-from planner.offers.schema import Migration, MoveCost, Price, Question, Scope, Term
+from planner.offers.schema import Migration, MoveCost, Price, Question, Scope, Situation, Term
 from planner.rules import check
 from planner.schema import ClosedDates, OwnWork, Witness
 from planner.web.sharing.proposal_content import ProposalContent
@@ -299,3 +300,11 @@ def test_closed_dates_keep_their_reason():
     assert "12 to 23 April 2027 (State testing)" in text
     assert "3 May 2027" in text
     assert "closed" not in text.lower()
+
+
+def test_past_outages_cost_their_hours_times_the_hourly_loss():
+    situation = Situation(stops=2, stopped_hours=14, cost_per_hour=7000)
+
+    text = words(why_now(prepared(situation=situation, currency="EUR").proposal))
+
+    assert "EUR 98,000 (EUR 7,000 per hour)" in text
