@@ -41,6 +41,8 @@ def test_unread_column_that_may_count_processors_gets_a_remark():
     assert servers[0].cores == 16
     assert [remark.column for remark in report.remarks] == ["CPUs fitted"]
     assert not read_with_count("Processor,Rack units").report.remarks
+    total = b"Name,CPUs fitted,Total cores,RAM,Price\nR760,2,32,384,9000"
+    assert not read_servers(total).report.remarks
 
 
 def test_rows_of_one_model_are_told_apart_by_their_configuration():

@@ -72,7 +72,9 @@ def test_assumed_limit_is_a_question_up_to_six_vcpus_per_core(answers):
     plan = running("2 x 8 cores, 256 GB", "18 x 4/6/100", **answers)
 
     assert CORES_RULE not in {*faults(plan), *check(plan).passed}
+    needed = check(plan).eased.capacity.vcpus_per_core_limit
     assert "At most 4 vCPUs" in questions(plan)["guess-vcpu-ratio"].details
+    assert f"a limit of {needed:g}." in questions(plan)["guess-vcpu-ratio"].details
     assert not bought(plan)
     assert CORES_RULE in faults(entered(plan, vcpus_per_core_limit=4))
 

@@ -1,5 +1,6 @@
 """Tests for the Capacity page: its answer, meters and calculation tables."""
 
+import math
 import re
 from dataclasses import replace
 
@@ -7,6 +8,7 @@ import pytest
 from django.urls import reverse
 
 from planner.analysis.capacity.volume_space import volume_spaces
+from planner.core.paths import change_part
 from planner.designer.answering import derive
 from planner.designer.questions.answers import default_answers
 from planner.designer.stages.vms import vm_row
@@ -161,3 +163,14 @@ def test_memory_chart_and_diagram_respect_the_teams_vcpu_limit(web, team, alice)
 
     assert not web.get(tab_url(row.code, "nodes")).context["meter"].growth
     assert web.get(diagram_url).text != diagram
+
+
+def test_fullest_volume_is_found_by_its_share_and_not_by_its_data():
+    plan = quick_start({"nodes": 2, "vms": "5 x 2/8/100"})
+    least_used = min(volume_spaces(plan), key=lambda space: space.taken_gib or math.inf).volume
+    plan = change_part(plan, f"storage/volumes/{least_used.name}", size_gib=250)
+
+    storage = capacity_answer(check(plan)).meters[-1]
+
+    assert storage.today < max(space.taken_gib for space in volume_spaces(plan))
+    assert least_used.name in storage.note
