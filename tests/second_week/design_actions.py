@@ -81,7 +81,7 @@ def save_model(week, person):
     """Set a NIC's firmware as a script would, which must change nothing else."""
     yield
     nic = Nic.objects.filter(node__plan=week.option).earliest("node__name", "name")
-    nic.firmware = week.new_text()
+    nic.firmware = f"22.{week.new_number()}"
     nic.save(by=person.user)
     path = f"nodes/{nic.node.name}/nics/{nic.name}"
     expected = change_part(week.plan, path, firmware=nic.firmware)

@@ -134,8 +134,11 @@ class Week:
         self.log(f"    task {task.number}: {', '.join(sorted(task.work))}")
         return task
 
+    def new_number(self):
+        return next(self._numbers)
+
     def new_text(self):
-        return f"Text {next(self._numbers)}"
+        return f"Text {self.new_number()}"
 
     def new_name(self, old):
         name = f"RENAMED{next(self._numbers)}"

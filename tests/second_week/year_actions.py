@@ -54,7 +54,8 @@ def import_quote(week, person):
 
 def _goods(week):
     lines = read_offer(current_offer(reloaded(week.today))).prices
-    return [line for line in lines if line.group != "services" and line.quantity.get("A")]
+    goods = (line for line in lines if line.group != "services" and line.quantity.get("A"))
+    return [line for line in goods if not (line.piece and line.piece.owned)]
 
 
 def _prices(lines):
