@@ -88,7 +88,7 @@ def accept(week, person):
         week.is_closed = False  # The client's answer revives the project.
     elif person.post(week.url("plan-stage"), {"stage": "accepted", "option": "A"}).has_warning:
         return
-    week.accepted_version = release.number
+    week.accepted_version, week.accepted_plan = release.number, week.plan
     if not week.is_start_new:
         week.start = week.published_starts[-1]
 

@@ -60,7 +60,7 @@ class Week:
         self.start = None  # the start that was last entered or accepted
         self.is_start_new = False  # It was entered after the last publication.
         self.published_starts = []  # the start that each version must have
-        self.accepted_version = 0
+        self.accepted_version, self.accepted_plan = 0, None
         self.orders = {}  # what the client agreed to, by version
         self.delivery = None  # the supplier's date
         self.is_closed = False
