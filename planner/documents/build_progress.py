@@ -8,7 +8,6 @@ outlive changes to the plan, so ``TaskIndex`` has to find the task that each bel
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from itertools import filterfalse, takewhile
 from typing import NamedTuple
 
 from planner.core.formatting import pluralize
@@ -153,24 +152,37 @@ def _without_late_additions(
     """Leave out each added step whose task or migration was finished before the step existed."""
     steps = [(task, task.step) for group in groups for task in group.tasks if task.step]
     required = [(task, step) for task, step in steps if not (step.optional or step.action in added)]
-    of_tasks = [task for task, step in required if step.task_key and not step.is_own]
-    passed = set()
-    if _was_finished(of_tasks[-1:], before_edition=EDITION):
-        earlier = takewhile(lambda pair: pair[0] is not of_tasks[-1], steps)
-        passed = {task.number for task, step in earlier if not (step.is_own or step.optional)}
+    late = {*_in_finished_migration(steps, required), *_in_finished_task(steps, required, added)}
 
-    def is_late(task: Task) -> bool:
-        step = task.step
-        if step is None or task.last:
-            return False
-        if task.number in passed:
-            return True
-        if step.action not in added:
-            return False
-        siblings = [other for other, its_step in required if its_step.task_key == step.task_key]
-        return _was_finished(siblings, before_edition=added[step.action])
+    def is_shown(task: Task) -> bool:
+        return bool(task.last) or task.number not in late
 
-    return tuple(TaskGroup(title, tuple(filterfalse(is_late, tasks))) for title, tasks in groups)
+    return tuple(TaskGroup(title, tuple(filter(is_shown, tasks))) for title, tasks in groups)
+
+
+def _in_finished_migration(
+    steps: list[tuple[Task, Step]], required: list[tuple[Task, Step]]
+) -> Iterator[str]:
+    """Yield the numbers of the steps before the last task's, if an earlier version finished it."""
+    last = [task for task, step in required if step.task_key and not step.is_own][-1:]
+    if not _was_finished(last, before_edition=EDITION):
+        return
+    for task, step in steps:
+        if task is last[0]:
+            return
+        if not (step.is_own or step.optional):
+            yield task.number
+
+
+def _in_finished_task(
+    steps: list[tuple[Task, Step]], required: list[tuple[Task, Step]], added: Mapping[str, int]
+) -> Iterator[str]:
+    """Yield the numbers of the added steps whose task was finished before they existed."""
+    for task, step in steps:
+        if step.action in added:
+            siblings = [other for other, its_step in required if its_step.task_key == step.task_key]
+            if _was_finished(siblings, before_edition=added[step.action]):
+                yield task.number
 
 
 def _was_finished(tasks: list[Task], *, before_edition: int) -> bool:
