@@ -51,6 +51,27 @@ def _periods(phases: Sequence[Phase]) -> list[tuple[str | None, str | None]]:
     return [(phase.starts_on, phase.ends_on) for phase in phases]
 
 
+def with_told_ends(offer: Offer, told: Offer, days: WorkingDays) -> Offer:
+    """End no phase before the day that the client was told, unless an edit brought it forward.
+
+    The offered phases suit every option, so the ordered one may have time to spare.
+    """
+    phases = []
+    for planned, told_phase, usual, told_usual in zip(
+        calendar(offer).phases,
+        calendar(told).phases,
+        dated_phases(offer, days, ()),
+        dated_phases(told, days, ()),
+        strict=True,
+    ):
+        phase = planned.phase
+        if planned.end < told_phase.end and str(usual.ends_on) >= str(told_usual.ends_on):
+            start = max(planned.start, told_phase.start)
+            phase = replace(phase, starts_on=str(start), ends_on=str(told_phase.end))
+        phases.append(phase)
+    return replace(offer, phases=tuple(phases))
+
+
 def with_delays(offer: Offer, days: WorkingDays, tasks: Iterable[TaskDays]) -> Offer:
     """Extend each phase of a published offer to its last task, and postpone those that follow.
 

@@ -472,17 +472,23 @@ def test_change_after_an_accepted_assessment_has_the_dates_of_its_own_draft(team
         assert change.milestones["Delivery due"] == "1 September 2027"
 
 
-def test_late_delivery_keeps_the_time_that_was_offered_for_a_longer_option(team, alice):
+def test_time_that_was_offered_for_a_longer_option_absorbs_a_late_delivery(team, alice, order):
     plan = migration(window=SATURDAYS)
     first = create_plan(team=team, plan=plan, by=alice)
     longer = with_work(plan, edits=(TaskEdit(name="build_cluster", minutes=9600),))
     save_as_option(row=first, plan=longer, version=1, by=alice, summary="")
-    order = Order(first, alice).accept()
-    offered_end = project_schedule(reloaded(first)).phases.end
+    with_options = Order(first, alice).accept()
 
-    order.enter(delivery_on=DELIVERY + WEEK)
+    def end_of(order):
+        return project_schedule(reloaded(order.row)).phases.end
 
-    assert project_schedule(reloaded(first)).phases.end == offered_end + WEEK
+    offered_end = end_of(with_options)
+    with_options.enter(delivery_on=DELIVERY + WEEK)
+    assert end_of(with_options) == offered_end
+
+    for each in (order, with_options):
+        each.enter(delivery_on=DELIVERY + 10 * WEEK)
+    assert end_of(with_options) == end_of(order) > offered_end
 
 
 def test_unsent_draft_gives_no_milestones_once_the_work_has_begun(draft):
