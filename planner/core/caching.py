@@ -33,10 +33,10 @@ def once_per_plan(function: Callable[[Plan], R]) -> Callable[[Plan], R]:
 
     @wraps(function)
     def answer(plan: Plan) -> R:
-        attributes = vars(plan)
-        if key not in attributes:
-            attributes.setdefault(key, function(plan))
-        return cast("R", attributes[key])
+        results: dict[str, R] = plan.__dict__
+        if key in results:
+            return results[key]
+        return results.setdefault(key, function(plan))
 
     return answer
 

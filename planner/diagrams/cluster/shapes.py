@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from functools import lru_cache
 from typing import Literal, NamedTuple
 
 from planner.analysis.failures import Component
@@ -76,9 +77,10 @@ def walk(shapes: Iterable[Shape]) -> Iterator[Shape]:
             yield from walk(shape.shapes)
 
 
+@lru_cache(maxsize=4096)  # The tiles of a drawing repeat a few hundred values.
 def short(value: float) -> str:
     """Format a coordinate with at most one decimal."""
-    return f"{value:.1f}".removesuffix(".0")
+    return f"{value:z.1f}".removesuffix(".0")
 
 
 def spread(center: float, count: int, pitch: float) -> list[float]:
