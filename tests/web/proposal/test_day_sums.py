@@ -22,13 +22,13 @@ def test_visits_and_second_rate_add_up_to_the_amount(web, team, alice):
     )
     create(web, option)
 
-    row = rows_of(edit(web, option, {"after_hours_rate": "1500"}))["Implementation"]
+    row = rows_of(edit(web, option, {"after_hours_rate": "1500"}, follow=True))["Implementation"]
 
     assert [line.days for line in row.day_sums[0].lines] == [0.5, 0.5]
     assert row.cells[0].amount == "1,250"
     assert read_offer(current_offer(today)).phases[2].after_hours_days is None
 
-    refused = edit(web, option, {"after-hours-2-A": "7"})
+    refused = edit(web, option, {"after-hours-2-A": "7"}, follow=True)
     edit(web, option, {"after-hours-2-A": "1"})
 
     assert "at most 1" in refused.text
@@ -39,8 +39,8 @@ def test_visits_and_second_rate_add_up_to_the_amount(web, team, alice):
 def test_accepted_days_of_a_migration_follow_its_waves(web, team, alice):
     plan = replace(example("iscsi-2node-2025"), scenario="vmware_migration")
     row = create_plan(team=team, plan=plan, by=alice)
-    assert "or use the rough estimates" in create(web, row).text
-    accepted = edit(web, row, {"use-estimates": "", "day_rate": ""})
+    assert "or use the rough estimates" in create(web, row, follow=True).text
+    accepted = edit(web, row, {"use-estimates": "", "day_rate": ""}, follow=True)
     assert "Enter the days of work" not in accepted.text
     before = days_of(row, alice)
 

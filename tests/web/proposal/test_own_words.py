@@ -47,7 +47,7 @@ def test_pdf_word_and_client_page_print_the_same_plain_texts(web, team, alice):
     texts = {chapter: f"<blink>About {chapter}</blink>" for chapter in TITLES}
     paragraphs = {f"paragraph_{chapter}": text for chapter, text in texts.items()}
 
-    review = edit(web, today, {"opening": OPENING, "then": "send", **paragraphs})
+    review = edit(web, today, {"opening": OPENING, "then": "send", **paragraphs}, follow=True)
     url = publish(today, alice)
     draft = draft_of(today, alice)
     edit(web, today, {"opening": "A later draft"})
@@ -77,15 +77,18 @@ def test_untouched_opening_follows_a_design_that_changed_meanwhile(web, row, pro
 
 @pytest.mark.parametrize(("button", "opening"), [("keep", OPENING), ("reset", None)])
 def test_review_shows_both_openings_until_one_is_chosen(web, row, alice, button, opening):
-    assert "suggested_opening" not in edit(web, row, {"opening": OPENING, "then": "send"}).context
+    assert (
+        "suggested_opening"
+        not in edit(web, row, {"opening": OPENING, "then": "send"}, follow=True).context
+    )
     remove_vm(row, alice)
 
-    review = edit(web, row, {"then": "send"})
+    review = edit(web, row, {"then": "send"}, follow=True)
 
     assert OPENING in Html(review.text).text
     assert "We propose a two-server" in Html(review.text).text
 
-    review = edit(web, row, {f"{button}-opening": "", "then": "send"})
+    review = edit(web, row, {f"{button}-opening": "", "then": "send"}, follow=True)
 
     assert "suggested_opening" not in review.context
     assert stored(row).opening == opening
@@ -93,7 +96,7 @@ def test_review_shows_both_openings_until_one_is_chosen(web, row, alice, button,
 
 @pytest.mark.parametrize("name", ["opening", "paragraph_pricing"])
 def test_long_text_is_refused_at_its_field_and_kept(web, row, name):
-    page = edit(web, row, {name: "x" * 2_003})
+    page = edit(web, row, {name: "x" * 2_003}, follow=True)
 
     ((anchor, message),) = page.context["errors"]
     assert (anchor, page.context["open_tabs"]) == (f"id_{name}", ["texts"])

@@ -93,7 +93,7 @@ def test_edit_of_a_passage_that_changed_meanwhile_blocks_publishing_until_kept(w
 
     assert "Leeds" not in page.context["pages"]
     assert "<ins>" in page.text
-    review = edit(web, row, {"then": "send"})
+    review = edit(web, row, {"then": "send"}, follow=True)
     assert [hurdle.url for hurdle in review.context["open"]] == [page_url(row)]
     with pytest.raises(NotReleasedError, match="outdated"):
         publish(row, alice)

@@ -73,7 +73,9 @@ def test_restoring_again_from_a_stale_page_keeps_later_edits(web, row, alice):
     option = add_option(row=row, by=alice)
     create(web, row)
     edit(web, row, {"days-0-B": "7"})
-    restore = form_data(edit(web, row, {"remove-option": "B"})) | {"offer-option": str(option.code)}
+    restore = form_data(edit(web, row, {"remove-option": "B"}, follow=True)) | {
+        "offer-option": str(option.code)
+    }
     edit(web, row, restore)
     edit(web, row, {"days-0-B": "9"})
 

@@ -31,16 +31,16 @@ pytestmark = pytest.mark.django_db
 MORE_MEMORY = with_node("HD-HV2", memory_gib=384)
 
 
-def create(web, row):
-    return web.post(reverse("plan-proposal-create", args=[row.code]), follow=True)
+def create(web, row, *, follow=False):
+    return web.post(reverse("plan-proposal-create", args=[row.code]), follow=follow)
 
 
-def edit(web, row, values=None):
+def edit(web, row, values=None, *, follow=False):
     """Save the editor with a price of 1,000 for every item and day, and with ``values``."""
     url = reverse("plan-proposal", args=[row.code])
     data = form_data(web.get(url))
     data |= {name: "1000" for name in data if name.startswith(("price-", "day_rate"))}
-    return web.post(url, data | {"currency": "EUR"} | (values or {}), follow=True)
+    return web.post(url, data | {"currency": "EUR"} | (values or {}), follow=follow)
 
 
 def draft_of(today, user):
@@ -66,7 +66,7 @@ def publish(today, user):
 def test_changes_are_priced_on_one_page_and_the_soundest_is_featured(web, team, alice):
     today, first, second = a_running_project(team, alice, add_node, lambda _: improved())
 
-    page = create(web, today)
+    page = create(web, today, follow=True)
     edit(web, second)
 
     result = draft_of(today, alice)
@@ -92,7 +92,10 @@ def test_improved_new_cluster_on_owned_hardware_is_featured(web, team, alice):
 
     create(web, row)
 
-    assert "In option B, we propose" in edit(web, row, {"days-2-A": "3", "days-2-B": "3"}).text
+    assert (
+        "In option B, we propose"
+        in edit(web, row, {"days-2-A": "3", "days-2-B": "3"}, follow=True).text
+    )
 
 
 def test_draft_switches_between_the_assessment_and_the_change(web, team, alice):
@@ -134,7 +137,7 @@ def test_suggested_days_follow_the_tasks_until_they_are_edited(web, team, alice)
     edit(web, option, {"days-0-A": "3"})
     assert days_of(today, alice) == {"Preparation": {"A": 3}, "Implementation": {}, "Handover": {}}
     save(option, alice, MORE_MEMORY)
-    assert form_data(edit(web, option))["weeks-1"] == ["4"]
+    assert form_data(edit(web, option, follow=True))["weeks-1"] == ["4"]
     before = days_of(today, alice)
 
     save(option, alice, add_node)
@@ -158,7 +161,7 @@ def test_today_is_refused_as_one_of_several_options(web, team, alice):
 def test_correction_of_today_is_pointed_out_and_leaves_the_published_page(web, team, alice):
     today, option = a_running_project(team, alice, lambda _: improved())
     create(web, option)
-    assert edit(web, option).context["corrections"].items == ()
+    assert edit(web, option, follow=True).context["corrections"].items == ()
     url = publish(today, alice)
     published = text_of(Client().get(url))
 
@@ -205,7 +208,10 @@ def test_purchases_without_a_price_line_are_pointed_out_before_sending(web, team
     unsized = with_node("HD-HV2", memory_gib=None)(cluster())
     today, *_ = a_running_project(team, alice, MORE_MEMORY, add_node, today=unsized)
 
-    for page in (create(web, today), web.get(reverse("plan-proposal-send", args=[today.code]))):
+    for page in (
+        create(web, today, follow=True),
+        web.get(reverse("plan-proposal-send", args=[today.code])),
+    ):
         assert "is not priced. Enter the memory of HD-HV2 in Today" in page.text
         assert "excludes 7 cables" in page.text
         assert "Option A needs" not in page.text

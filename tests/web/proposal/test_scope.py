@@ -78,7 +78,7 @@ def test_cleared_migration_has_no_waves(web, moving, alice):
     create(web, moving)
     assert printed(moving, alice).calendar.waves
 
-    page = edit(web, moving, {"migrates": [], "then": "send"})
+    page = edit(web, moving, {"migrates": [], "then": "send"}, follow=True)
 
     assert not printed(moving, alice).calendar.waves
     assert "We will migrate" not in page.text
@@ -89,7 +89,7 @@ def test_older_offer_changes_only_by_the_checkbox_that_is_cleared(web, row, alic
     add_lines(row, alice, BACKUP, MOVE, monitoring, scope=None)
     before = printed(row, alice).offer
 
-    shown = form_data(edit(web, row, {"title": "Another title"}))
+    shown = form_data(edit(web, row, {"title": "Another title"}, follow=True))
 
     assert read_offer(current_offer(row)).scope is None
     assert "migrates" in shown
