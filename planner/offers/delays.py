@@ -51,24 +51,18 @@ def _periods(phases: Sequence[Phase]) -> list[tuple[str | None, str | None]]:
     return [(phase.starts_on, phase.ends_on) for phase in phases]
 
 
-def with_told_ends(offer: Offer, told: Offer, days: WorkingDays) -> Offer:
-    """End no phase before the day that the client was told, unless an edit brought it forward.
+def with_spare_time(offer: Offer, published: Offer, days: WorkingDays) -> Offer:
+    """Let no phase be earlier than published, unless it was advanced or its duration was edited.
 
-    The offered phases suit every option, so the ordered one may have time to spare.
+    The published phases suit every option, so the ordered one may have time to spare for a delay.
     """
+    usual = zip(dated_phases(offer, days, ()), dated_phases(published, days, ()), strict=True)
+    if any(new.weeks != old.weeks or str(new.ends_on) < str(old.ends_on) for new, old in usual):
+        return offer
     phases = []
-    for planned, told_phase, usual, told_usual in zip(
-        calendar(offer).phases,
-        calendar(told).phases,
-        dated_phases(offer, days, ()),
-        dated_phases(told, days, ()),
-        strict=True,
-    ):
-        phase = planned.phase
-        if planned.end < told_phase.end and str(usual.ends_on) >= str(told_usual.ends_on):
-            start = max(planned.start, told_phase.start)
-            phase = replace(phase, starts_on=str(start), ends_on=str(told_phase.end))
-        phases.append(phase)
+    for new, old in zip(calendar(offer).phases, calendar(published).phases, strict=True):
+        start, end = max(new.start, old.start), max(new.end, old.end)
+        phases.append(replace(new.phase, starts_on=str(start), ends_on=str(end)))
     return replace(offer, phases=tuple(phases))
 
 

@@ -479,16 +479,26 @@ def test_time_that_was_offered_for_a_longer_option_absorbs_a_late_delivery(team,
     save_as_option(row=first, plan=longer, version=1, by=alice, summary="")
     with_options = Order(first, alice).accept()
 
-    def end_of(order):
-        return project_schedule(reloaded(order.row)).phases.end
+    def periods(order):
+        phases = project_schedule(reloaded(order.row)).phases.phases
+        return [(phase.start, phase.end) for phase in phases]
 
-    offered_end = end_of(with_options)
+    offered = periods(with_options)
     with_options.enter(delivery_on=DELIVERY + WEEK)
-    assert end_of(with_options) == offered_end
+    assert periods(with_options)[-1] == offered[-1]
 
     for each in (order, with_options):
         each.enter(delivery_on=DELIVERY + 10 * WEEK)
-    assert end_of(with_options) == end_of(order) > offered_end
+    assert periods(with_options)[-1] == periods(order)[-1] > offered[-1]
+
+    with_options.send()
+    with_options.enter(delivery_on="")
+    assert periods(with_options) == offered
+
+    with_options.enter(**{f"weeks-{len(offered) - 1}": 6})
+    with_options.send()
+    *_, (_, migration_end), (handover_start, _) = periods(with_options)
+    assert migration_end < handover_start
 
 
 def test_unsent_draft_gives_no_milestones_once_the_work_has_begun(draft):
