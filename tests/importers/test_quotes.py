@@ -33,6 +33,8 @@ def read(rows):
         ("Item|Qty|Price\nPDU|2|410.50\nCable|40|4.375", [(2, 82_100), (40, 17_500)]),
         ("Item|Qty|Price\nPDU|2|700,00\nUPS|1|2.400", [(2, 140_000), (1, 240_000)]),
         ("Item|Qty|Price\nPDU|1|R 410\nVAT 20%|1|R 82", [(1, 41_000), (None, 8_200)]),
+        ("Item|Aantal|Prijs\nPDU|1|410\nSubtotaal|1|410", [(1, 41_000), (None, 41_000)]),
+        ("Item|Aantal|Prijs\nPDU|1|410\nBTW 20%|1|82", [(1, 41_000), (None, 8_200)]),
         ("Item|Qty|Price\nPDU|1|410\nQuote Total||410", [(1, 41_000), (None, 41_000)]),
         (
             "Item|Qty|Price|Total\nA|2|5|10\nB|3|7|21\nTotal|5|12|31",
