@@ -1,6 +1,6 @@
 """Finds the networks that must pass between two switches only while cables are being moved."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from planner.analysis.connections.switch_links import switch_links
@@ -11,6 +11,7 @@ from planner.analysis.connections.switch_networks import (
     linked_groups,
     switches_by_network,
 )
+from planner.analysis.disjoint_sets import DisjointSets
 from planner.change_plan.model import TemporaryVlan
 from planner.core.plan import Plan
 from planner.schema import Network
@@ -22,13 +23,36 @@ def temporary_vlans(
     start: Plan, target: Plan, states: Mapping[int, Plan]
 ) -> tuple[TemporaryVlan, ...]:
     """``states`` has the running cluster after each task, by the task's number."""
-    lasting = {_crossing(vlan) for plan in (start, target) for vlan in _between_switches(plan)}
+    lasting = {
+        _crossing(vlan): vlan for plan in (start, target) for vlan in _between_switches(plan)
+    }
+    on_links = [vlan for vlan in lasting.values() if not vlan.needs_cable]
     vlans: dict[Crossing, TemporaryVlan] = {}
     for number, cluster in states.items():
         for vlan in _between_switches(cluster):
-            if _crossing(vlan) not in lasting:
-                vlans.setdefault(_crossing(vlan), replace(vlan, first_task=number))
+            if _crossing(vlan) in lasting or _crossing(vlan) in vlans:
+                continue
+            if not (vlan.needs_cable and _closes_loop(cluster, vlan, [*on_links, *vlans.values()])):
+                vlans[_crossing(vlan)] = replace(vlan, first_task=number)
     return tuple(sorted(vlans.values(), key=lambda vlan: (vlan.switches, vlan.network.vlan or 0)))
+
+
+def _closes_loop(cluster: Plan, cable: TemporaryVlan, allowed: Iterable[TemporaryVlan]) -> bool:
+    """Return whether a network already passes between a cable's ends, where it is ``allowed``."""
+    joined = DisjointSets()
+    links = set()
+    for link in switch_links(cluster):
+        links.add(frozenset((link.a, link.b)))
+        if link.stacked:
+            joined.join((link.a, link.b))
+    switches = {switch.name for switch in cluster.switches}
+    for vlan in allowed:
+        ends = frozenset(vlan.switches)
+        is_cabled = ends <= switches if vlan.needs_cable else ends in links
+        if is_cabled and vlan.network.name == cable.network.name:
+            joined.join(vlan.switches)
+    first, second = cable.switches
+    return joined.of(first) == joined.of(second)
 
 
 def _crossing(vlan: TemporaryVlan) -> Crossing:

@@ -16,10 +16,12 @@ from planner.designer.planned_changes import (
     add_node,
     replace_array,
     replace_servers,
+    replace_switches,
     upgrade_windows,
 )
 from planner.recommendation import recommend
 from tests.change_plan.invariants import assert_sound
+from tests.change_plan.second_opinion import objections
 from tests.recommendation.designs import client_cluster
 from tests.support.edits import edited, on_every_node
 from tests.support.kept_hosts import fully_validated
@@ -237,6 +239,16 @@ def test_replaced_switch_runs_beside_its_successor_over_a_temporary_link():
     assert links == {(("LAN-A (old)", "LAN-A"), True)}
     assert work_of(plan)[-1].subject == "LAN-A (old)"
     assert change_plan(plan).tasks[-1].work.tested_switches == ()
+
+
+def test_new_switches_in_two_rooms_get_one_temporary_cable_for_each_network():
+    change = change_plan(replace_switches(sound(4, rooms=2)))
+
+    cables = {vlan.network.name: vlan.switches for vlan in change.temporary_vlans}
+
+    assert len(cables) == len(change.temporary_vlans)  # A second one would close a loop.
+    assert set(cables.values()) == {("LAN-A (old)", "LAN-A"), ("LAN-B (old)", "LAN-B")}
+    assert objections(change) == []
 
 
 def test_compatibility_mode_precedes_a_new_node_and_stops_every_vm():
