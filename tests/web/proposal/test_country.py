@@ -58,6 +58,8 @@ def test_country_gives_its_holidays_to_the_plan_that_is_being_priced(web, moving
 
     assert reloaded(moving).document.work.holidays == "IE"
     assert offer_of(moving).currency == "GBP"
+    schedule = web.get(reverse("plan-proposal-edit-schedule", args=[moving.code]))
+    assert "skips public holidays (Ireland)" in schedule.text
 
 
 def test_team_with_a_currency_is_not_asked_and_keeps_its_details(web, row, team, proposal_url):
