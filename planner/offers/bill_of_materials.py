@@ -3,7 +3,7 @@
 Servers, drives, storage, switches and licenses come from the same list as a proposal's quantities.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from planner.analysis.connections.file_servers import needs_lan_connection
@@ -61,6 +61,7 @@ GUESSABLE_TOPICS: dict[str, tuple[Topic, ...]] = {  # what a plan may assume of 
     "storage": ("capacity",),
     "switch": ("switches",),
 }
+SUPPORT = "Manufacturer support"  # an item that only an accepted proposal adds
 UPGRADE_REMARKS = {
     "memory": "Confirm the free slots, and match the installed modules.",
     "capacity": "Ask the vendor which drives or shelves provide this capacity.",
@@ -186,12 +187,13 @@ def _upgrades(plan: Plan, parts: Sequence[Hardware]) -> Iterator[Material]:
         )
 
 
-def not_included(plan: Plan) -> tuple[str, ...]:
-    """Return what an order may also need, although a plan does not count it."""
+def not_included(plan: Plan, listed: Iterable[Material] = ()) -> tuple[str, ...]:
+    """Return what an order may also need, although neither a plan nor ``listed`` counts it."""
+    has_support = any(line.item == SUPPORT for line in listed)
     items = [
         *_uncounted_accessories(plan),
         *_uncounted_connections(plan),
-        "Hardware support contracts",
+        *([] if has_support else ["Hardware support contracts"]),
         "Client access licenses (CALs) and Software Assurance",
         "Licenses for applications, backup and monitoring, and for any guest OS other than "
         "Windows Server",

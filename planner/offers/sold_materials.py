@@ -5,10 +5,10 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from math import ceil
 
-from planner.core.formatting import TIMES, number
+from planner.core.formatting import TIMES, number, pluralize
 from planner.core.ownership import can_be_today
 from planner.core.plan import Plan
-from planner.offers.bill_of_materials import bill_of_materials
+from planner.offers.bill_of_materials import SUPPORT, bill_of_materials
 from planner.offers.clusters import clusters_of
 from planner.offers.license_materials import pack_lines
 from planner.offers.licenses import CORES_IN_A_PACK, is_pack
@@ -34,6 +34,7 @@ class Sale:
     selected: tuple[Price, ...] = ()
     unconfirmed: tuple[Price, ...] = ()
     interim_licenses: tuple[Material, ...] = ()  # They follow from a migration's tasks.
+    support_years: int | None = None  # of manufacturer support, which the prices include
 
     @property
     def materials(self) -> tuple[Material, ...]:
@@ -41,6 +42,9 @@ class Sale:
         custom = [price for price in self._manual_lines if price.supplies or not price.counts]
         added = self._as_materials((*custom, *self._unplanned_licenses))
         added += self._as_materials(self.selected, "The client selected this optional item.")
+        if self.support_years:
+            term = f"{pluralize(self.support_years, 'year')}, for the hardware on this list"
+            added.append(Material("Also in the proposal", SUPPORT, 1, term))
         return in_group_order((*self._planned_materials(), *self.interim_licenses, *added))
 
     def _planned_materials(self) -> Iterator[Material]:

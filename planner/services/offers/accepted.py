@@ -90,7 +90,11 @@ def accepted_sale(row: PlanRow, plan: Plan) -> Sale | None:
         elif index in ordered_items:
             selected.append(price)
     licenses = tuple(interim_lines(plan))
-    return Sale(plan, tuple(included), order.key, tuple(selected), tuple(unconfirmed), licenses)
+    has_hardware = any(price.group == "hardware" for price in included)
+    years = order.offer.hardware_support_years if has_hardware else None
+    return Sale(
+        plan, tuple(included), order.key, tuple(selected), tuple(unconfirmed), licenses, years
+    )
 
 
 def _belongs_to_plan(price: Price, row: PlanRow) -> bool:

@@ -56,6 +56,19 @@ def added_items(web, row):
     return [line[1:3] for line in lines if line[0] == "Also in the proposal"]
 
 
+def test_order_list_has_the_support_that_the_prices_include(web, row, alice, accept):
+    url = reverse("plan-documents-order", args=[row.code])
+    assert "Hardware support contracts" in web.get(url).text
+    release_offer({"A": row}, PLANS, alice, hardware_support_years=5)
+
+    accept()
+
+    assert added_items(web, row) == [("Manufacturer support", 1)]
+    page = web.get(url)
+    assert "5 years" in page.text
+    assert "Hardware support contracts" not in page.text
+
+
 def test_order_list_has_selected_hardware_and_licenses(web, row, accept):
     accept(1, 3, 4)
 
