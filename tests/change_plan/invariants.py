@@ -4,6 +4,8 @@ from collections import Counter
 from itertools import pairwise, permutations
 
 from planner.analysis.connections.cabled_ports import cabled_ports
+from planner.analysis.connections.switch_links import switch_links
+from planner.analysis.connections.switch_networks import link_networks
 from planner.change_plan import change_plan
 from planner.change_plan.approaches import best_course
 from planner.change_plan.operations import work_left
@@ -29,6 +31,7 @@ def assert_sound(plan):
         assert shared_slots(task.after) <= shared_slots(plan.baseline) | shared_slots(target)
         assert bool(task.stopped_vms) == (task.downtime != "none") or task.downtime == "unknown"
         assert_nothing_is_lost(task, tasks[0])
+    assert_no_cable_closes_a_loop(change_plan(plan))
 
 
 def hardware(plan):
@@ -98,3 +101,22 @@ def assert_optimal(plan):
         if all(operation.needs.keys() <= set(order[:at]) for at, operation in enumerate(order))
     }
     assert costs[chosen] == min(costs.values())
+
+
+def assert_no_cable_closes_a_loop(change):
+    """A temporary cable is the only way between its ends for each network that it carries."""
+    for cable in change.temporary_vlans:
+        if not cable.needs_cable:
+            continue
+        network = cable.network
+        others = [vlan for vlan in change.temporary_vlans if vlan is not cable]
+        pairs = [set(vlan.switches) for vlan in others if vlan.network.name == network.name]
+        for task in change.tasks:
+            for link in switch_links(task.after):
+                names = [carried.name for carried in link_networks(task.after, link)]
+                if network.name in names:
+                    pairs.append({link.a, link.b})
+        reached = {cable.switches[0]}
+        for _ in pairs:
+            reached = reached.union(*(pair for pair in pairs if pair & reached))
+        assert cable.switches[1] not in reached, cable

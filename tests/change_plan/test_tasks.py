@@ -241,14 +241,14 @@ def test_replaced_switch_runs_beside_its_successor_over_a_temporary_link():
     assert change_plan(plan).tasks[-1].work.tested_switches == ()
 
 
-def test_new_switches_in_two_rooms_get_one_temporary_cable_for_each_network():
-    change = change_plan(replace_switches(sound(4, rooms=2)))
+def test_new_switches_in_two_rooms_get_no_temporary_cable_that_closes_a_loop():
+    plan = replace_switches(sound(4, rooms=2))
 
-    cables = {vlan.network.name: vlan.switches for vlan in change.temporary_vlans}
+    cables = {vlan.switches for vlan in change_plan(plan).temporary_vlans}
 
-    assert len(cables) == len(change.temporary_vlans)  # A second one would close a loop.
-    assert set(cables.values()) == {("LAN-A (old)", "LAN-A"), ("LAN-B (old)", "LAN-B")}
-    assert objections(change) == []
+    assert cables == {("LAN-A (old)", "LAN-A"), ("LAN-B (old)", "LAN-B")}
+    assert objections(change_plan(plan)) == []
+    assert_sound(plan)
 
 
 def test_compatibility_mode_precedes_a_new_node_and_stops_every_vm():
