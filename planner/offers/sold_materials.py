@@ -44,7 +44,7 @@ class Sale:
         added += self._as_materials(self.selected, "The client selected this optional item.")
         if self.support_years:
             term = f"{pluralize(self.support_years, 'year')}, for the hardware on this list"
-            added.append(Material("Also in the proposal", SUPPORT, 1, term))
+            added.append(Material("Also in the proposal", SUPPORT, 1, term, ORDER_ONCE))
         return in_group_order((*self._planned_materials(), *self.interim_licenses, *added))
 
     def _planned_materials(self) -> Iterator[Material]:
