@@ -52,13 +52,16 @@ def _periods(phases: Sequence[Phase]) -> list[tuple[str | None, str | None]]:
 
 
 def with_spare_time(offer: Offer, published: Offer, days: WorkingDays) -> Offer:
-    """Let no phase be earlier than published, unless it was advanced or its duration was edited.
+    """Let no phase be earlier than published, unless it is advanced or the work's weeks change.
 
     The published phases suit every option, so the ordered one may have time to spare for a delay.
     """
+    work_index, _ = work_indexes(offer.phases or ())
     usual = zip(dated_phases(offer, days, ()), dated_phases(published, days, ()), strict=True)
-    if any(new.weeks != old.weeks or str(new.ends_on) < str(old.ends_on) for new, old in usual):
-        return offer
+    for index, (edited, former) in enumerate(usual):
+        is_advanced = str(edited.ends_on) < str(former.ends_on)
+        if is_advanced or (index >= work_index and edited.weeks != former.weeks):
+            return offer
     phases = []
     for new, old in zip(calendar(offer).phases, calendar(published).phases, strict=True):
         start, end = max(new.start, old.start), max(new.end, old.end)

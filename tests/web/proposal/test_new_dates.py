@@ -495,6 +495,11 @@ def test_time_that_was_offered_for_a_longer_option_absorbs_a_late_delivery(team,
     with_options.enter(delivery_on="")
     assert periods(with_options) == offered
 
+    with_options.enter(**{"weeks-0": 3})
+    with_options.send()
+    assert periods(with_options)[0] != offered[0]
+    assert periods(with_options)[-1] == offered[-1]
+
     with_options.enter(**{f"weeks-{len(offered) - 1}": 6})
     with_options.send()
     *_, (_, migration_end), (handover_start, _) = periods(with_options)
