@@ -48,9 +48,7 @@ def starting_point(plan: Plan) -> StartingPoint:
         old = existing_device(plan, device)
         if old and old.name.casefold() != device.name.casefold():
             renames.append(_rename(DEVICE_LISTS[type(device)].names, old.name, device.name))
-    labels = list(_labels(cluster, plan))
-    for names, old_name, label in labels:
-        cluster = apply_renames(cluster, names, names[-1], {old_name: label})
+    cluster = with_labels(cluster, plan)
     for names in RENAMABLE_LISTS:
         new_names = {rename.old: rename.new for rename in find_renames(cluster, plan, names)}
         cluster = apply_renames(cluster, names, names[-1], new_names)
@@ -58,7 +56,7 @@ def starting_point(plan: Plan) -> StartingPoint:
     return StartingPoint(
         cluster,
         tuple(renames),
-        tuple((old_name, label) for _, old_name, label in labels),
+        tuple((old_name, label) for _, old_name, label in _labels(plan)),
         frozenset(
             key for key, node in plan.node_by_name.items() if not existing_device(plan, node)
         ),
@@ -84,8 +82,18 @@ def _rename(list_names: Names, old: str, new: str) -> Difference:
     return Difference("/".join((*list_names, "*", "name")), (*list_names, old, "name"), old, new)
 
 
-def _labels(cluster: Plan, plan: Plan) -> Iterator[tuple[Names, str, str]]:
+def with_labels(today: Plan, plan: Plan) -> Plan:
+    """Return the running cluster with the labels by which a change's tasks refer to its parts."""
+    for names, old_name, label in _labels(plan):
+        today = apply_renames(today, names, names[-1], {old_name: label})
+    return today
+
+
+def _labels(plan: Plan) -> Iterator[tuple[Names, str, str]]:
     """Yield the list, name and label of each part that only the documents call something else."""
+    if not plan.is_change:
+        return
+    cluster = renamed_baseline(plan)
     for device in devices(plan):
         names = DEVICE_LISTS[type(device)].names
         old = find_item(part_at(cluster, names), device.name)

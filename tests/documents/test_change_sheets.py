@@ -4,19 +4,59 @@ from dataclasses import replace
 
 import pytest
 
+from planner.change_plan import change_plan
 from planner.core.baseline import start_change
-from planner.designer.planned_changes import add_node
+from planner.designer.planned_changes import add_node, replace_switches
 from planner.documents.change_chapters.approval_page import change_title
 from planner.documents.change_chapters.team_sheets import team_sheets
+from planner.documents.content.blocks import Table
 from planner.recommendation import recommend
 from planner.schema import OwnTask, OwnWork
 from tests.change_plan.test_connections import answered
 from tests.change_plan.test_tasks import sound
 from tests.recommendation.designs import client_cluster
+from tests.support.edits import edited
 
 
 def sheets(plan):
     return str(list(team_sheets(plan, own_pages=False)))
+
+
+def rows_by_subject(plan):
+    rows = {}
+    for sheet in team_sheets(plan, own_pages=False):
+        for table in sheet.body:
+            if isinstance(table, Table):
+                titles = [heading.label for heading in table.headings]
+                for row in table.rows:
+                    texts = [cell.text for cell in row]
+                    rows[texts[0]] = dict(zip(titles, texts, strict=True))
+    return rows
+
+
+@pytest.mark.parametrize("renames_volume", [False, True])
+def test_switch_with_its_predecessors_name_gets_its_ports_and_links(renames_volume):
+    plan = replace_switches(sound())
+    if renames_volume:  # A task of its own then follows the preparation.
+        plan = edited(plan, "storage/volumes/CSV01", name="Data")
+
+    rows = rows_by_subject(plan)
+
+    port, link = rows["HD-HV1 NIC3"], rows["LAN-A to LAN-B"]
+    assert (port["Today"], port["Afterward"]) == ("LAN-A (old) port 2*", "LAN-A port 2")
+    assert port["VLANs afterward"] == "VLAN 13*"
+    assert (link["Today"], link["Afterward"]) == ("None", "2 cables")
+    assert rows["LAN-A uplink"]["Today"] == "None"
+    assert all("1" not in row.get("Task", "").split(", ") for row in rows.values())
+
+
+def test_old_link_stays_until_its_switch_is_removed():
+    plan = replace_switches(sound())
+    removal = next(task for task in change_plan(plan).tasks if task.kind == "remove_switch")
+
+    link = rows_by_subject(plan)["LAN-A (old) to LAN-B (old)"]
+
+    assert str(removal.number) in link["Task"].split(", ")
 
 
 @pytest.mark.parametrize("storage", ["FC", "iSCSI"])

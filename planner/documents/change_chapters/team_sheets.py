@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from planner.analysis.network_atc import uses_network_atc
 from planner.change_plan import ChangePlan, Task, change_plan
+from planner.change_plan.starting_point import with_labels
 from planner.change_plan.states import with_changed_nodes
 from planner.change_plan.upgrade_summary import is_in_place
 from planner.change_plan.work import ExtendVolumes
@@ -61,7 +62,7 @@ class Topic(NamedTuple):
 TOPICS_BY_TEAM = {
     "network": (
         Topic("Network", values.networks, details_of=values.frame_settings),
-        Topic("Switch link", values.links, has_speed=True),
+        Topic("Switch link", values.links, subject_width=34, has_speed=True),
         Topic("Cable from", values.ethernet_ports, "Unplugged", has_speed=True),
         Topic("Port channel", values.port_channels, during_setup="Off during Setup"),
         Topic("RoCE ports of", values.lossless_ports),
@@ -161,11 +162,23 @@ def _work(plan: Plan) -> list[Task]:
 
 
 @once_per_plan
+def _clusters(plan: Plan) -> tuple[Plan, ...]:
+    """Return the cluster today and after each task, with the tasks' labels from the start.
+
+    Without its label, a replaced device could not be told from a successor of the same name.
+    """
+    tasks = _work(plan)
+    today = tasks[0].before
+    start = with_labels(today, plan)
+    return (start, *(start if task.after == today else task.after for task in tasks))
+
+
+@once_per_plan
 def _confirmed_states(plan: Plan) -> tuple[Plan, Plan]:
     """Return the cluster before and after the work, without the values that need a mark."""
     tasks = _work(plan)
     assumed = tuple(filter(_can_affect_sheets, (plan.baseline or plan).assumed))
-    start = replace(tasks[0].before, assumed=assumed)
+    start = with_labels(replace(tasks[0].before, assumed=assumed), plan)
     assumed = tuple(
         assumption for assumption in plan.assumed if assumption.field.endswith(NETWORK_FIELDS)
     )
@@ -198,9 +211,9 @@ def _next_values(topic: Topic, previous: Cables, before: Plan, after: Plan) -> C
 
 def _rows(plan: Plan, topic: Topic) -> Iterator[Row]:
     tasks = _work(plan)
-    start = tasks[0].before
+    start = _clusters(plan)[0]
     states = [topic.read(start)]
-    for before, after in pairwise((start, *(task.after for task in tasks))):
+    for before, after in pairwise(_clusters(plan)):
         states.append(_next_values(topic, states[-1], before, after))
     today, afterward = states[0], states[-1]
     confirmed_today, confirmed_afterward = map(topic.read, _confirmed_states(plan))
@@ -247,7 +260,8 @@ def _task_numbers(
         own_changes = [task for task in changing if task.subject == subject.device]
         own_tasks = [task for task in tasks if task.subject == subject.device]
         own_visits = [task for task in own_tasks if task.kind == "visit_node"]
-        changing = own_changes or own_visits or own_tasks or changing[:1]
+        addition_or_removal = changing[:1] if subject in states[-1] else changing[-1:]
+        changing = own_changes or own_visits or own_tasks or addition_or_removal
     return tuple(task.number for task in changing)
 
 
