@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from planner.analysis.connections.port_overlap import port_overlap
+from planner.analysis.connections.route_cables import room_cables
 from planner.analysis.placement.live_migration import can_live_migrate
 from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import describe_vms
@@ -42,6 +43,7 @@ from planner.core.known_hardware.nodes import unlisted_processor_note
 from planner.core.labels import version_name
 from planner.core.paths import parts_at
 from planner.core.plan import Plan, at_least
+from planner.core.rooms import rooms_of
 from planner.core.vms import has_shared_disk
 from planner.schema.fields import Version
 
@@ -89,6 +91,21 @@ def free_ports(change: Plan) -> Iterator[Confirmation]:
                 "cluster uses today.",
                 "Ask the network team.",
             )
+
+
+def free_fibers(change: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]:
+    """Ask for the cables that the work adds between the rooms, even if only for a while."""
+    if not rooms_of(change):
+        return
+    peak = max(len(room_cables(task.after)) for task in tasks)
+    added = peak - len(room_cables(tasks[0].before))
+    if added > 0:
+        yield Confirmation(
+            "free-fibers",
+            f"The routes between the rooms have {pluralize(added, 'free fiber pair')} (or "
+            "equivalent) for the new switch links.",
+            "Ask the network team.",
+        )
 
 
 def assumes(plan: Plan, *patterns: str) -> bool:

@@ -251,6 +251,18 @@ def test_new_switches_in_two_rooms_get_no_temporary_cable_that_closes_a_loop():
     assert_sound(plan)
 
 
+def test_only_added_cables_between_the_rooms_need_free_fibers():
+    def checks(plan):
+        found = change_plan(plan).confirmations
+        return [check.statement for check in found if check.key == "free-fibers"]
+
+    (statement,) = checks(replace_switches(sound(4, rooms=2)))
+
+    assert "4 free fiber pairs" in statement  # The old links stay until the old switches go.
+    assert checks(add_node(sound(4, rooms=2))) == []
+    assert checks(replace_switches(sound(4))) == []
+
+
 def test_compatibility_mode_precedes_a_new_node_and_stops_every_vm():
     plan = with_value(add_node(sound()), "live_migration/processor_compatibility", True)
 
