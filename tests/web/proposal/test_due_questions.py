@@ -3,12 +3,16 @@
 import pytest
 from django.urls import reverse
 
+from planner.designer.answering import derive
 from planner.services.approval import request_review
 from planner.services.plans.saving import create_plan
+from planner.services.plans.verdicts import report_of
 from planner.services.projects.stages import enter_stage
+from planner.services.releases import release_plan
 from planner.sizing import quick_start
 from tests.support.projects import accept, reloaded
 from tests.support.released_proposals import release_offer
+from tests.web.plan.test_project_stages import ANSWERS
 from tests.web.wizard.pages import browser_of, visit
 
 FOR_PROPOSAL = [
@@ -51,6 +55,19 @@ def test_publish_links_to_the_questions_for_the_selected_purpose(web, row):
     questions = for_build.follow(FOR_BUILD[0])
     anchors = [link.partition("#")[2] for link in for_build.tree.xpath(f"{LINKS}/@href")]
     assert [questions.tree.get_element_by_id(anchor).text for anchor in anchors] == FOR_BUILD
+
+
+@pytest.mark.parametrize(
+    ("purpose", "verdict"), [("approval", "supported"), ("as_built", "incomplete")]
+)
+def test_publish_shows_the_verdict_that_the_purpose_leads_to(web, team, alice, purpose, verdict):
+    row = create_plan(team=team, plan=derive(ANSWERS), by=alice)
+    url = reverse("plan-documents-release", args=[row.code, 1])
+
+    shown = visit(web, url, purpose=purpose).tree.xpath("//dd/span/@data-verdict")
+
+    release_plan(row=row, by=alice, status=purpose)
+    assert shown == [report_of(row, row.document).verdict] == [verdict]
 
 
 def test_reviewer_sees_the_due_questions_on_send(row, alice, bob):
