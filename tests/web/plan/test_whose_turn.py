@@ -28,12 +28,17 @@ def row(team, alice):
 
 
 @pytest.fixture
-def ordered(team, alice):
-    """Return option B of a project, which the client has accepted and the team has ordered."""
+def accepted(team, alice):
+    """Return option B of a project, which the client has accepted."""
     options = a_project(team, alice)
     accept(release(options["A"], alice), alice, "B")
-    enter_stage(row=options["B"], stage="ordered", by=alice)
     return reloaded(options["B"])
+
+
+@pytest.fixture
+def ordered(accepted, alice):
+    enter_stage(row=accepted, stage="ordered", by=alice)
+    return reloaded(accepted)
 
 
 def complete_steps(row, by, count=None):
@@ -79,6 +84,18 @@ def test_last_build_step_leads_to_operation(web, ordered, alice, route):
     page = press(page, "Mark as in operation")
     assert current_status(ordered).stage == "operation"
     assert "Plan a change" in page.text
+
+
+def test_order_is_asked_for_until_the_last_build_step(web, accepted, alice):
+    complete_steps(accepted, alice, count=1)
+    assert "Mark as ordered" in visit(web, accepted.get_absolute_url()).text
+
+    complete_steps(accepted, alice)
+
+    page = visit(web, accepted.get_absolute_url())
+    assert page.texts("//h2[@id='next']") == ["Hand over to operations"]
+    press(page, "Mark as in operation")
+    assert current_status(accepted).stage == "operation"
 
 
 def test_cluster_cannot_be_marked_as_in_operation_before_its_build(web, ordered):
