@@ -50,6 +50,16 @@ def test_switch_with_its_predecessors_name_gets_its_ports_and_links(renames_volu
     assert all("1" not in row.get("Task", "").split(", ") for row in rows.values())
 
 
+def test_successor_that_equals_its_predecessor_is_not_called_old():
+    plan = sound(storage="FC")
+    for name in ("SAN-A", "SAN-B"):
+        plan = edited(plan, f"switches/{name}", owned=False, replacement=True)
+
+    port = rows_by_subject(plan)["HD-HV1 HBA1"]
+
+    assert (port["Today"], port["Afterward"]) == ("SAN-A (old) port 1*", "SAN-A port 1")
+
+
 def test_old_link_stays_until_its_switch_is_removed():
     plan = replace_switches(sound())
     removal = next(task for task in change_plan(plan).tasks if task.kind == "remove_switch")

@@ -168,9 +168,11 @@ def _clusters(plan: Plan) -> tuple[Plan, ...]:
     Without its label, a replaced device could not be told from a successor of the same name.
     """
     tasks = _work(plan)
-    today = tasks[0].before
-    start = with_labels(today, plan)
-    return (start, *(start if task.after == today else task.after for task in tasks))
+    clusters = [with_labels(tasks[0].before, plan)]
+    for task in tasks:
+        precedes_work = task.kind in ("repair", "prepare")
+        clusters.append(with_labels(task.after, plan) if precedes_work else task.after)
+    return tuple(clusters)
 
 
 @once_per_plan
