@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import date
+from itertools import islice
 
 from planner.core.project_dates import Milestone
 from planner.core.working_days import DAY, WorkingDays
@@ -52,21 +53,27 @@ def _periods(phases: Sequence[Phase]) -> list[tuple[str | None, str | None]]:
 
 
 def with_spare_time(offer: Offer, published: Offer, days: WorkingDays) -> Offer:
-    """Let no phase be earlier than published, unless it is advanced or the work's weeks change.
+    """Let the work end no earlier than published, unless it is advanced or its weeks change.
 
     The published phases suit every option, so the ordered one may have time to spare for a delay.
+    The phases after the work follow it with their current durations.
     """
-    work_index, _ = work_indexes(offer.phases or ())
+    work_index, waves_index = work_indexes(offer.phases or ())
+    count = waves_index + 1
     usual = zip(dated_phases(offer, days, ()), dated_phases(published, days, ()), strict=True)
-    for index, (edited, former) in enumerate(usual):
+    for index, (edited, former) in enumerate(islice(usual, count)):
         is_advanced = str(edited.ends_on) < str(former.ends_on)
         if is_advanced or (index >= work_index and edited.weeks != former.weeks):
             return offer
     phases = []
-    for new, old in zip(calendar(offer).phases, calendar(published).phases, strict=True):
+    busy_until = date.min
+    for new, old in zip(calendar(offer).phases[:count], calendar(published).phases, strict=False):
         start, end = max(new.start, old.start), max(new.end, old.end)
         phases.append(replace(new.phase, starts_on=str(start), ends_on=str(end)))
-    return replace(offer, phases=tuple(phases))
+        busy_until = max(busy_until, end)
+    later = (offer.phases or ())[count:]
+    rest = replace(offer, phases=later, start_on=str(busy_until + DAY), delivery_on=None)
+    return replace(offer, phases=(*phases, *dated_phases(rest, days, ())))
 
 
 def with_delays(offer: Offer, days: WorkingDays, tasks: Iterable[TaskDays]) -> Offer:

@@ -11,6 +11,7 @@ from django.urls import reverse
 from planner.change_plan import dated_tasks, dating, scheduler
 from planner.core.formatting import date
 from planner.core.paths import with_value
+from planner.core.working_days import DAY
 from planner.documents.proposal.english import migration_work
 from planner.models import Plan as PlanRow, ShareLink
 from planner.offers.offer_json import dumps
@@ -500,10 +501,12 @@ def test_time_that_was_offered_for_a_longer_option_absorbs_a_late_delivery(team,
     assert periods(with_options)[0] != offered[0]
     assert periods(with_options)[-1] == offered[-1]
 
-    with_options.enter(**{f"weeks-{len(offered) - 1}": 6})
-    with_options.send()
-    *_, (_, migration_end), (handover_start, _) = periods(with_options)
-    assert migration_end < handover_start
+    *_, migration_period, (handover_start, handover_end) = periods(with_options)
+    for weeks, added_days in ((2, 7), (0.5, -3)):
+        with_options.enter(**{f"weeks-{len(offered) - 1}": weeks})
+        with_options.send()
+        handover = (handover_start, handover_end + added_days * DAY)
+        assert periods(with_options)[-2:] == [migration_period, handover]
 
 
 def test_unsent_draft_gives_no_milestones_once_the_work_has_begun(draft):
