@@ -6,7 +6,7 @@ import pytest
 
 from planner.change_plan import change_plan
 from planner.core.baseline import start_change
-from planner.designer.planned_changes import add_node, replace_switches
+from planner.designer.planned_changes import add_node, replace_servers, replace_switches
 from planner.documents.change_chapters.approval_page import change_title
 from planner.documents.change_chapters.team_sheets import team_sheets
 from planner.documents.content.blocks import Table
@@ -58,6 +58,16 @@ def test_successor_that_equals_its_predecessor_is_not_called_old():
     port = rows_by_subject(plan)["HD-HV1 HBA1"]
 
     assert (port["Today"], port["Afterward"]) == ("SAN-A (old) port 1*", "SAN-A port 1")
+
+
+def test_uplink_names_only_the_task_that_adds_or_removes_it():
+    plan = replace_switches(replace_servers(sound()))
+    tasks = {(task.kind, task.subject): str(task.number) for task in change_plan(plan).tasks}
+
+    rows = rows_by_subject(plan)
+
+    assert rows["LAN-A uplink"]["Task"] == tasks["add_switch", "LAN-A"]
+    assert rows["LAN-A (old) uplink"]["Task"] == tasks["remove_switch", "LAN-A (old)"]
 
 
 def test_old_link_stays_until_its_switch_is_removed():

@@ -220,9 +220,9 @@ def _rows(plan: Plan, topic: Topic) -> Iterator[Row]:
     today, afterward = states[0], states[-1]
     confirmed_today, confirmed_afterward = map(topic.read, _confirmed_states(plan))
     if topic.values_of is values.links:
-        temporary = _temporary_vlans(change_plan(plan))
+        temporary, find_tasks = _temporary_vlans(change_plan(plan)), _link_task_numbers
     else:
-        temporary = _interim_values(topic, tasks, states)
+        temporary, find_tasks = _interim_values(topic, tasks, states), _task_numbers
     details = topic.details_of(plan) if topic.details_of else {}
     speeds = values.port_speeds(plan) if topic.has_speed else {}
     direct_today: Values = {}
@@ -233,7 +233,7 @@ def _rows(plan: Plan, topic: Topic) -> Iterator[Row]:
         if today.get(subject) == afterward.get(subject) and subject not in temporary:
             continue
         during, temporary_tasks = temporary.get(subject, ("", ()))
-        numbers = tuple(sorted({*temporary_tasks, *_task_numbers(tasks, states, subject)}))
+        numbers = tuple(sorted({*temporary_tasks, *find_tasks(tasks, states, subject)}))
         old = Value(direct_today.get(subject, topic.absent))
         new = Value(direct_afterward.get(subject, topic.absent))
         if subject in today:
@@ -262,9 +262,23 @@ def _task_numbers(
         own_changes = [task for task in changing if task.subject == subject.device]
         own_tasks = [task for task in tasks if task.subject == subject.device]
         own_visits = [task for task in own_tasks if task.kind == "visit_node"]
-        addition_or_removal = changing[:1] if subject in states[-1] else changing[-1:]
-        changing = own_changes or own_visits or own_tasks or addition_or_removal
+        changing = own_changes or own_visits or own_tasks or changing[:1]
     return tuple(task.number for task in changing)
+
+
+def _link_task_numbers(
+    tasks: Sequence[Task], states: Sequence[Cables], subject: Subject
+) -> tuple[int, ...]:
+    """Return the tasks that add or remove a link, or else those that change it.
+
+    A new or old link keeps its VLANs, although those that it needs vary while cables are moved.
+    """
+    numbers = [
+        task.number
+        for task, (before, after) in zip(tasks, pairwise(states), strict=True)
+        if (subject in before) != (subject in after)
+    ]
+    return tuple(numbers) or _task_numbers(tasks, states, subject)
 
 
 def _is_suspended_for_setup(topic: Topic, task: Task) -> bool:
