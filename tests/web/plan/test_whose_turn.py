@@ -86,16 +86,16 @@ def test_last_build_step_leads_to_operation(web, ordered, alice, route):
     assert "Plan a change" in page.text
 
 
-def test_order_is_asked_for_until_the_last_build_step(web, accepted, alice):
-    complete_steps(accepted, alice, count=1)
-    assert "Mark as ordered" in visit(web, accepted.get_absolute_url()).text
+def test_build_without_a_recorded_order_asks_to_mark_it(web, accepted, alice):
+    url, reminder = accepted.get_absolute_url(), "Order the hardware, or mark it as ordered"
+    assert reminder not in visit(web, url).text
 
     complete_steps(accepted, alice)
 
-    page = visit(web, accepted.get_absolute_url())
+    assert reminder in plans(web).text
+    assert visit(web, url).texts("//h2[@id='next']") == [reminder]
+    page = press(visit(web, url), "Mark as ordered")
     assert page.texts("//h2[@id='next']") == ["Hand over to operations"]
-    press(page, "Mark as in operation")
-    assert current_status(accepted).stage == "operation"
 
 
 def test_cluster_cannot_be_marked_as_in_operation_before_its_build(web, ordered):
