@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 
+from planner.analysis.connections.cable_counts import cable_kinds
 from planner.analysis.connections.port_overlap import port_overlap
-from planner.analysis.connections.route_cables import room_cables
 from planner.analysis.placement.live_migration import can_live_migrate
 from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import describe_vms
@@ -97,8 +97,9 @@ def free_fibers(change: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]:
     """Ask for the cables that the work adds between the rooms, even if only for a while."""
     if not rooms_of(change):
         return
-    peak = max(len(room_cables(task.after)) for task in tasks)
-    added = peak - len(room_cables(tasks[0].before))
+    states = [task.after for task in tasks if task.after.switches != task.before.switches]
+    peak = max(map(_cables_between_sites, states), default=0)
+    added = peak - _cables_between_sites(tasks[0].before)
     if added > 0:
         yield Confirmation(
             "free-fibers",
@@ -106,6 +107,10 @@ def free_fibers(change: Plan, tasks: Sequence[Task]) -> Iterator[Confirmation]:
             "equivalent) for the new switch links.",
             "Ask the network team.",
         )
+
+
+def _cables_between_sites(cluster: Plan) -> int:
+    return sum(kind.purpose == "site_link" for _, kind in cable_kinds(cluster))
 
 
 def assumes(plan: Plan, *patterns: str) -> bool:

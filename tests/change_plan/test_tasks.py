@@ -262,6 +262,12 @@ def test_only_added_cables_between_the_rooms_need_free_fibers():
     assert checks(add_node(sound(4, rooms=2))) == []
     assert checks(replace_switches(sound(4))) == []
 
+    in_two_rooms = sound(4, rooms=2).baseline
+    first_room = tuple(node for node in in_two_rooms.nodes if node.site == "Room 1")
+    plan = start_change(replace(in_two_rooms, nodes=first_room))
+    added = [replace(node, owned=False) for node in in_two_rooms.nodes if node not in first_room]
+    assert checks(replace(plan, nodes=(*plan.nodes, *added))) == []  # The rooms are linked today.
+
 
 def test_compatibility_mode_precedes_a_new_node_and_stops_every_vm():
     plan = with_value(add_node(sound()), "live_migration/processor_compatibility", True)

@@ -16,19 +16,14 @@ def cables_by_route(plan: Plan) -> dict[str, list[SwitchLink]]:
     routes = room_routes(plan)
     if plan.is_existing or not routes or not all(route.single_route for route in routes):
         return {}
-    by_route: dict[str, list[SwitchLink]] = {}
-    for cable, route in zip(room_cables(plan), cycle(routes)):
-        by_route.setdefault(route.name, []).append(cable)
-    return by_route
-
-
-def room_cables(plan: Plan) -> list[SwitchLink]:
-    """Return the switch links between the two rooms, with one entry for each cable."""
     cables: list[SwitchLink] = []
     for link in switch_links(plan):
         if joins_rooms(plan, link):
             cables += [link] * link.cables
-    return cables
+    by_route: dict[str, list[SwitchLink]] = {}
+    for cable, route in zip(cables, cycle(routes)):
+        by_route.setdefault(route.name, []).append(cable)
+    return by_route
 
 
 def joins_rooms(plan: Plan, link: SwitchLink) -> bool:
