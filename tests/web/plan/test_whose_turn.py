@@ -93,8 +93,10 @@ def test_build_without_a_recorded_order_asks_to_mark_it(web, accepted, alice):
     complete_steps(accepted, alice)
 
     assert reminder in plans(web).text
-    assert visit(web, url).texts("//h2[@id='next']") == [reminder]
-    page = press(visit(web, url), "Mark as ordered")
+    page = visit(web, url)
+    assert page.texts("//h2[@id='next']") == [reminder]
+    assert page.follow("Answer questions").path == reverse("plan-questions", args=[accepted.code])
+    page = press(page, "Mark as ordered")
     assert page.texts("//h2[@id='next']") == ["Hand over to operations"]
 
 
