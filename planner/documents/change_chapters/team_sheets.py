@@ -271,7 +271,7 @@ def _link_task_numbers(
 ) -> tuple[int, ...]:
     """Return the tasks that add or remove a link, or else those that change it.
 
-    A new or old link keeps its VLANs, although those that it needs vary while cables are moved.
+    A new link gets all of its VLANs at once, so later tasks that start to use them do not count.
     """
     numbers = [
         task.number
