@@ -175,10 +175,12 @@ def press(page, text):
     """Select a button that has a form of its own, and return the next page."""
     (button, *_) = (each for each in page.tree.iter("button") if text_of(each).startswith(text))
     form = next(button.iterancestors("form"))
-    data = dict(form.form_values())
+    data = {}
+    for name, value in form.form_values():
+        data.setdefault(name, []).append(value)
     if button.get("name"):
         data[button.get("name")] = button.get("value", "")
-    return Page(page.client, page.client.post(form.action, data, follow=True))
+    return Page(page.client, page.client.post(form.action or page.url, data, follow=True))
 
 
 def browser_of(user):
