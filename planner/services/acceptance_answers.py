@@ -7,6 +7,7 @@ from planner.offers.clauses import Clause
 from planner.offers.stored_texts import clause_of
 
 # Stored acceptances contain these words, so they must not be reworded.
+YES = "Yes"
 NO = "No"
 UNSURE = "I do not know"
 ORDERED = "Optional item ordered"

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from planner.documents.open_questions import OpenQuestion, open_questions
+from planner.documents.open_questions import OpenQuestion
 from planner.documents.open_questions.texts import Owner
 from planner.models import Question
 from planner.web.findings.fix_links import PlanLinks
@@ -48,7 +48,7 @@ def _choices(opened: OpenedPlan) -> Iterator[LinkChoice]:
     plan, report = opened.plan, opened.report
     topics = form_topics(plan, report.all_findings, PlanLinks(plan, opened.row.code))
     remaining = {topic.slug: topic for topic in topics if _unset_values(topic)}
-    for question in open_questions(report):
+    for question in opened.questions:
         forms = [topic for topic in remaining.values() if topic.answers(question)]
         if not forms:
             yield _as_free_text(question)
