@@ -28,6 +28,7 @@ from planner.designer.edit import Edit
 from planner.designer.nic_cards import MAX_NICS, nic_kind
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.stages import cable_ends
+from planner.offers.adapter_materials import ports_to_order
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.costs import card_cost
 from planner.recommendation.goals import has_two_ports_with_iscsi
@@ -152,11 +153,13 @@ class Rewiring:
         )
         change = RecommendedChange("ports", "Reassign the network ports", parts=parts)
         if names:
-            cards = _cards_text(self.cards)
+            old_node, new_node = plan.node_by_name[names[0].casefold()], nodes_with_cards[0]
+            ordered_cards, enlarged_cards = _cards_to_order(new_plan, old_node, new_node)
+            cards = _cards_text(ordered_cards or self.cards)
             change = replace(
                 change,
                 title=f"Add {cards} to {{nodes}}",
-                actions=(slot_check(plan, names),),
+                actions=(slot_check(plan, names), *enlarged_cards),
                 objection=NO_SLOT,
             )
             ordered_with = f"{cards} in addition"
@@ -409,9 +412,28 @@ def _wire_like(nic: Nic, draft_nic: Nic) -> Nic:
     return replace(nic, **wiring)
 
 
+def _cards_to_order(plan: Plan, old: Node, new: Node) -> tuple[list[NewCard], list[str]]:
+    """Return a node's added cards as the order list has them, and notes on others that grow."""
+    old_names = {nic.card for nic in old.nics}
+    added, notes = [], []
+    for name, nics in by_key((nic.card, nic) for nic in new.nics if nic.card).items():
+        port_count = ports_to_order(plan, new, nics)
+        if name not in old_names:
+            added.append(NewCard(nics[0], port_count))
+        elif port_count > len(nics):
+            notes.append(
+                f"Order {name} as a {_size_text(port_count)} card too, because the cards of a SET "
+                "team must be identical."
+            )
+    return added, notes
+
+
+def _size_text(port_count: int) -> str:
+    return (CARD_SIZES | {3: "three-port"}).get(port_count, f"{port_count}-port")
+
+
 def _cards_text(cards: Sequence[NewCard]) -> str:
     kinds: Counter[str] = Counter()
     for card in cards:
-        size = CARD_SIZES[card.port_count]
-        kinds[f"{size} {gbps(card.template.speed_gbps)} card"] += 1
+        kinds[f"{_size_text(card.port_count)} {gbps(card.template.speed_gbps)} card"] += 1
     return and_list(f"a {kind}" if count == 1 else f"two {kind}s" for kind, count in kinds.items())
