@@ -219,7 +219,7 @@ class StorageReader:
 
     def _box(self, part_id: str, title: str, volumes: Sequence[Volume]) -> Part:
         state = self._volume_state(volumes[0])
-        size = "" if self.options.anonymous else _size(self.plan, volumes)
+        size = "" if self.options.anonymous else _size(volumes)
         if any(volume.name in guessed_volumes(self.plan) for volume in volumes):
             size = "Assumed"
         return Part(part_id, title, "Offline" if state else size, state)
@@ -265,8 +265,8 @@ def _is_for_validation(volume: Volume) -> bool:
     return volume.purpose == "disk" and volume.size_gib == 1
 
 
-def _size(plan: Plan, volumes: Sequence[Volume]) -> str:
+def _size(volumes: Sequence[Volume]) -> str:
     if any(volume.size_gib is None for volume in volumes):
         return "Not sized"
     size_gib = sum(volume.size_gib or 0 for volume in volumes)
-    return windows_size(size_gib) if plan.is_existing else storage_size(size_gib)
+    return windows_size(size_gib)
