@@ -13,6 +13,7 @@ from planner.core.known_hardware.nodes import unlisted_processor_note
 from planner.core.plan import Plan
 from planner.rules import Finding, Level, Report
 from planner.rules.causes import group_by_cause
+from planner.rules.problems import Problem, as_problems
 from planner.web.findings.change_preview import ChangePreview
 from planner.web.migration_refusals import migration_refusals
 
@@ -25,21 +26,21 @@ FAULT_NOUNS = {
 
 @dataclass(frozen=True, slots=True)
 class FindingEffects:
-    """The problems that a change affects, each represented by its worst finding.
+    """The problems that a change affects, under the titles that Findings gives them.
 
     A problem is ``new`` if it had no finding that was as severe, and has ``spread`` if it only has
     more findings than before. It is ``resolved`` once its last finding is gone. ``of_work`` has
     the level and text of each new problem of a change or a migration, which no rule reports.
     """
 
-    new: list[Finding]
-    spread: list[Finding]
-    resolved: list[Finding]
+    new: list[Problem]
+    spread: list[Problem]
+    resolved: list[Problem]
     of_work: list[tuple[Level, str]]
 
     @property
     def new_levels(self) -> list[Level]:
-        levels = [finding.level for finding in self.new] + [level for level, _ in self.of_work]
+        levels = [problem.level for problem in self.new] + [level for level, _ in self.of_work]
         return sorted(levels, key=lambda level: level.rank)
 
     @property
@@ -49,7 +50,7 @@ class FindingEffects:
         if self.new_levels:
             phrases.append(_describe_counts(self.new_levels, "new "))
         if self.resolved:
-            levels = [finding.level for finding in self.resolved]
+            levels = [problem.level for problem in self.resolved]
             phrases.append(f"{_describe_counts(levels)} resolved")
         return ", ".join(phrases) or "no new risks"
 
@@ -58,22 +59,22 @@ def finding_effects(preview: ChangePreview) -> FindingEffects:
     # Each group starts with its worst finding.
     old_groups = group_by_cause(preview.before.plan, preview.before.findings)
     new_groups = group_by_cause(preview.after.plan, preview.after.findings)
-    new = []
-    spread = []
+    new: list[Problem] = []
+    spread: list[Problem] = []
     for cause, findings in new_groups.items():
         worst = findings[0]
         if worst.level not in FAULT_NOUNS:
             continue
         old_findings = old_groups.get(cause)
         if not old_findings or worst.level.rank < old_findings[0].level.rank:
-            new.append(worst)
+            new += as_problems(preview.after.plan, findings)
         elif _has_more_faults(findings, old_findings):
-            spread.append(worst)
+            spread += as_problems(preview.after.plan, findings)
     vanished_groups = [
         findings for cause, findings in old_groups.items() if cause not in new_groups
     ]
     of_work = list(_new_work_problems(preview.before.plan, preview.after.plan))
-    return FindingEffects(new, spread, _resolved_findings(vanished_groups, preview), of_work)
+    return FindingEffects(new, spread, _resolved_problems(vanished_groups, preview), of_work)
 
 
 def _new_work_problems(before: Plan, after: Plan) -> Iterator[tuple[Level, str]]:
@@ -104,20 +105,20 @@ def _processor_risks(plan: Plan) -> list[str]:
     return risks
 
 
-def _resolved_findings(
+def _resolved_problems(
     vanished_groups: list[list[Finding]], preview: ChangePreview
-) -> list[Finding]:
-    """Return each group's worst finding, unless it only changed its level or became a question."""
+) -> list[Problem]:
+    """Return each group's problem, unless it only changed its level or became a question."""
     new_questions = _questions(preview.after) - _questions(preview.before)
     questioned_subjects = {subject for subject, _ in new_questions}
     rules_with_new_level = {level_change.rule.id for level_change in preview.changed}
-    resolved = []
+    resolved: list[Problem] = []
     for findings in vanished_groups:
         worst = findings[0]
         if worst.level not in FAULT_NOUNS or worst.rule.id in rules_with_new_level:
             continue
         if not any(finding.subject in questioned_subjects for finding in findings):
-            resolved.append(worst)
+            resolved += as_problems(preview.before.plan, findings)
     return resolved
 
 

@@ -1,0 +1,126 @@
+"""Tests that the pages of Checks answer their questions, and agree with each other."""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from planner.core.paths import map_parts
+from planner.offers.bill_of_materials import bill_of_materials
+from planner.schema import Certification
+from planner.sizing import quick_start
+from tests.support.builders import example
+from tests.support.jobs import RISK, job_at, open_page, three_nic_plan
+from tests.support.projects import reloaded
+from tests.web.wizard.pages import Page, open_step, press, text_of
+
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+
+PORTS = {"single": 1, "two": 2, "three": 3, "four": 4}
+
+
+def uncertified_plan():
+    def uncertify(_, nic):
+        return replace(nic, model="RTL8125", certification=Certification(status="not_certified"))
+
+    return map_parts(three_nic_plan(), "nodes/*/nics/*", uncertify)
+
+
+def entries(page, label="Findings"):
+    return page.tree.xpath("//ul[@aria-label=$label]/li", label=label)
+
+
+def test_problem_on_nine_ports_is_listed_once_with_its_fix(web, team, alice):
+    row = job_at("design", team, alice, uncertified_plan())
+
+    page = open_page(web, "plan-findings", row)
+
+    assert page.texts("//h1") == ["1 problem makes the design unsupported"]
+    unfolded = " ".join(page.texts("//ul[@aria-label='Findings']/li/p"))
+    assert unfolded.count("is not certified") == 1
+    assert page.tree.xpath("//main//section[@aria-label='Your cluster']//svg")
+    fixed = press(page.follow("Fix"), "Apply the fix")
+    assert "unsupported" not in fixed.texts("//h1")[0]
+
+
+def test_acceptance_is_given_and_withdrawn_for_chosen_locations(web, team, alice):
+    row = job_at("design", team, alice, uncertified_plan())
+    page = open_page(web, "plan-findings", row)
+    entries(page)[0].xpath(".//textarea")[0].text = "For the pilot only."
+
+    page = press(page, "Accept the finding")
+    assert len(reloaded(row).document.accepted) == 9
+
+    (accepted,) = entries(page, "Accepted findings")
+    for checkbox in accepted.xpath(".//input[@type='checkbox']")[2:]:
+        checkbox.checked = False
+    press(page, "Withdraw acceptance")
+    assert len(reloaded(row).document.accepted) == 7
+
+
+@pytest.mark.parametrize("plan", [quick_start({}), example("iscsi-2node-2025")])
+def test_clean_design_shows_what_passed_and_failures_agrees(web, team, alice, plan):
+    row = job_at("design", team, alice, plan)
+
+    findings = open_page(web, "plan-findings", row)
+    (failures,) = open_page(web, "plan-failures", row).texts("//h1")
+
+    assert findings.texts("//h1")[0].startswith("We found no")
+    assert findings.tree.xpath("//ul[@aria-label='Passed checks'][not(ancestor::details)]/li")
+    assert failures.startswith("Only the loss of the whole array")
+
+
+def test_failures_warns_of_any_other_single_point_of_failure(web, team, alice):
+    page = open_page(web, "plan-failures", job_at("design", team, alice))
+
+    assert page.texts("//h1") == ["A single failure can cause an outage"]
+
+
+def test_review_names_a_problem_as_findings_does(web, team, alice):
+    findings = open_page(web, "plan-findings", job_at("design", team, alice))
+    titles = {text_of(entry.find("h2")) for entry in entries(findings)}
+
+    (resolved,) = findings.follow("Fix").texts("//p[starts-with(., 'Resolved: ')]")
+
+    names = resolved.removeprefix("Resolved: ").removesuffix(".").split("; ")
+    assert RISK in names
+    assert set(names) <= titles
+
+
+@pytest.mark.parametrize("cards", ["3 x 10", "2 x 10"])
+def test_fix_names_the_card_that_is_ordered(web, team, alice, cards):
+    row = job_at("design", team, alice, quick_start({"cards": {"Card 1": cards}}))
+    last_step = open_page(web, "plan-wizard-result", row)
+    (title,) = (text for text in last_step.texts("//label/b") if "-port" in text)
+
+    press(last_step, "Apply the changes")
+
+    lines = [
+        line for line in bill_of_materials(reloaded(row).document) if line.item == "Network adapter"
+    ]
+    named = {PORTS[size] for size in re.findall(r"(\w+)-port", title)}
+    added = re.search(r"At least (\d) ports", lines[-1].specification)
+    assert named == {int(added[1])}
+
+
+def test_capacity_has_one_measure_of_storage(web, team, alice):
+    page = open_page(web, "plan-capacity", job_at("design", team, alice))
+
+    (storage,) = page.texts("//div[@class='usage'][h3='Storage']")
+
+    assert storage.count("%") == 3  # today, after growth, and what stays free
+    assert "free" in storage
+    assert len(set(re.findall(r"\b(?:TB|TiB|GiB)\b", storage))) == 1
+
+
+def test_volume_keeps_its_unit_in_a_later_change(web, team, alice):
+    def drawn_sizes(row):
+        drawing = " ".join(open_step(web, row, "storage").texts("//*[@id='drawing']//text"))
+        return re.findall(r"CSV\d+ ([\d.,]+ \w+)", drawing)
+
+    built = job_at("operation", team, alice)
+    choices = open_page(web, "plan-change", built)
+    answer = {"choices": "yes", "planned": "other"}
+    option = Page(web, web.post(choices.path, answer, follow=True)).row
+
+    assert drawn_sizes(option) == drawn_sizes(built) != []
