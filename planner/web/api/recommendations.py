@@ -16,6 +16,7 @@ from planner.core.faults import ArgumentError
 from planner.recommendation import Recommendation, recommend
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.verdicts import verdict_terms
+from planner.services.projects.plan_stage import notes_for
 from planner.web.api.access import find_plan, log_api_download, user_of
 from planner.web.api.plans import TAKES_PLAN
 
@@ -40,6 +41,7 @@ def get_recommendation(
     with _query_parameter("decline"):
         recommendation = recommend(plan, *verdict_terms(row, plan), others, decline or ())
     response = _response(recommendation, change)
+    response["notes"] = notes_for(row, response["notes"])
     log_api_download(request, "recommendation.json", row.team, row)
     return response
 

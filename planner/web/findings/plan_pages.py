@@ -9,5 +9,6 @@ def plan_page_context(opened: OpenedPlan, report: Report) -> dict[str, object]:
         "row": opened.row,
         "plan": opened.plan,
         "editable": opened.editable,
+        "may_apply_settings": opened.may_apply_settings,
         "report": report,
     }

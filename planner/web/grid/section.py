@@ -279,7 +279,7 @@ def saved_item_position(submitted: Submission, spec: ListSpec, name: str) -> int
 
 def redirect_to_fix_preview(request: PageRequest, code: UUID) -> HttpResponse:
     query = {"fix": request.POST["mend"], "back": request.path}
-    return redirect(f"{reverse('plan-findings', args=[code], query=query)}#preview")
+    return redirect(reverse("plan-findings", args=[code], query=query))
 
 
 def redirect_after_item_save(

@@ -21,13 +21,22 @@ OUTDATED_FIX = (
     "The fix was not applied because the answers have changed since you opened it. Review the "
     "checks again."
 )
+IS_RUNNING = (
+    "The fix was not applied because this plan is the record of a running cluster. Plan it as a "
+    "change from Findings."
+)
 NOT_APPLIED = "Your answers were saved, but the fix was not applied."
 PLAN_CHANGED = f"{NOT_APPLIED} The plan has changed, so open the fix again."
 
 
-def read_fix(request: PageRequest, draft: Draft, terms: Terms) -> StepFix | None:
+def read_fix(
+    request: PageRequest, draft: Draft, terms: Terms, *, is_running: bool = False
+) -> StepFix | None:
     """Return the fix to apply, if any. One that no longer fits adds an error to the draft."""
     if "apply_fix" not in request.POST or not draft.plan:
+        return None
+    if is_running:
+        draft.general_errors.append(IS_RUNNING)
         return None
     fix = _confirmed_fix(request, draft, draft.plan, terms)
     if fix is None:

@@ -65,7 +65,7 @@ class RequestForm(forms.Form):
             covered -= {"switches"}
             switches = f"Also replace {and_list(sorted(self.recommended.kept_switches))}"
         replacements = (
-            ("servers", "New servers", planned_changes.servers_obstacle),
+            ("servers", "Replace the servers", planned_changes.servers_obstacle),
             ("array", storage, planned_changes.array_obstacle),
             ("switches", switches, planned_changes.switches_obstacle),
         )
@@ -76,7 +76,7 @@ class RequestForm(forms.Form):
         ]
         if not self.recommends_node:
             is_single = planned_changes.nodes_to_add(plan) == 1
-            label = "Another node" if is_single else "Another node in each room"
+            label = "Add a node" if is_single else "Add a node in each room"
             obstacle = planned_changes.node_obstacle(plan)
             wishes.append(Wish("add_nodes", "1", label, bool(request.add_nodes), obstacle))
         return wishes

@@ -136,7 +136,8 @@ def step_when_published(row: PlanRow, status: ProjectStatus) -> NextStep:
         text = f"{name.capitalize()} expired on {date(status.until)} before it was sent."
         return NextStep("Publish a new version", text, "Review and send", url)
     if not status.proposal_id:
-        url = reverse("plan-access", args=[row.code], fragment="new-link")
+        query = {"shown": "released"}
+        url = reverse("plan-access", args=[row.code], query=query, fragment="new-link")
     text = "This version has been published, but the client has no link to it yet."
     title = f"Send {name} to {row.client_name or 'the client'}"
     return NextStep(title, text, "Get a client link", url)
