@@ -257,6 +257,7 @@ def _findings_context(
         "result_tab": tab.slug,
         "row": opened.row,
         "editable": opened.editable,
+        "may_apply_settings": opened.may_apply_settings,
         "live": bool(form.blocks or form.tables),
         "back": request.get_full_path(),
         "by": str(request.user),
