@@ -52,7 +52,7 @@ def test_usable_capacity_of_each_option_reads_the_same_on_every_page(web, team, 
 
         overview = text_of(web, "plan", row)
         assert f"{usable} usable" in overview
-        assert not re.search(r"TiB|GiB usable", overview)
+        assert not re.search(r"[TG]iB usable", overview)
 
 
 def test_capacity_meters_match_growth_forecast():

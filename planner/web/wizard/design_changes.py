@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.core.assumptions import is_assumed
-from planner.core.formatting import and_list, choice, join_names, storage_size
+from planner.core.formatting import and_list, choice, join_names, windows_size
 from planner.core.grouping import by_key
 from planner.core.hardware import model_name
 from planner.core.labels import lower_first
@@ -160,8 +160,8 @@ def _volumes(before: Plan, after: Plan) -> Iterator[str]:
 def _volume_changes(old: Volume, new: Volume) -> Iterator[tuple[str, str, str]]:
     """Yield the verb, the old value and the new value of each change."""
     if old.size_gib and new.size_gib and old.size_gib != new.size_gib:
-        old_size = storage_size(old.size_gib, with_gib=True)
-        new_size = storage_size(new.size_gib, with_gib=True)
+        old_size = windows_size(old.size_gib, with_gib=True)
+        new_size = windows_size(new.size_gib, with_gib=True)
         yield "Resize", old_size, new_size
     if old.resiliency and new.resiliency and old.resiliency != new.resiliency:
         old_resiliency = lower_first(choice(old.resiliency, "Volume.resiliency"))

@@ -162,8 +162,8 @@ def test_thousands_of_vms_fill_the_grid_by_memory():
     assert_vms_as_placed(plan, svg)
 
 
-@pytest.mark.parametrize(("size_gib", "label"), [(500.3, "500 GiB"), (8192, "8.8 TB")])
-def test_volumes_use_the_unit_of_the_summary_pages(size_gib, label):
+@pytest.mark.parametrize(("size_gib", "label"), [(500, "500 GiB"), (8192, "8 TiB")])
+def test_volumes_use_the_units_of_windows(size_gib, label):
     plan = example("article-3nic-iscsi")
     volumes = (replace(each, size_gib=size_gib) for each in plan.storage.volumes)
 

@@ -10,9 +10,9 @@ from planner.offers.bill_of_materials import bill_of_materials
 from planner.schema import Certification
 from planner.sizing import quick_start
 from tests.support.builders import example
-from tests.support.jobs import RISK, job_at, open_page, three_nic_plan
+from tests.support.jobs import RISK, client_link, job_at, open_link, open_page, three_nic_plan
 from tests.support.projects import reloaded
-from tests.web.wizard.pages import Page, open_step, press, text_of
+from tests.web.wizard.pages import Page, open_step, press, text_of, visit
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 
@@ -124,3 +124,21 @@ def test_volume_keeps_its_unit_in_a_later_change(web, team, alice):
     option = Page(web, web.post(choices.path, answer, follow=True)).row
 
     assert drawn_sizes(option) == drawn_sizes(built) != []
+
+
+def test_every_page_gives_a_volume_the_size_in_the_drawing(web, team, alice):
+    row = job_at("design", team, alice)
+    size = "2.31 TiB"  # the 2,368 GiB of CSV03
+
+    pages = [
+        open_step(web, row, "storage"),
+        open_page(web, "plan-capacity", row),
+        visit(web, f"{row.get_absolute_url()}storage/volumes/"),
+        open_page(web, "plan-documents-print", row),
+        open_link(client_link(row, alice, shows="design")),
+    ]
+
+    for page in pages:
+        (text,) = page.texts("//body")
+        assert size in text, page.path
+        assert "2.5 TB" not in text, page.path

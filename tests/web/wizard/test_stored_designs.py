@@ -95,7 +95,7 @@ def test_review_names_resized_volumes_and_another_resiliency(web, store, alice):
         return open_step(web, row, step).submit(**typed).texts("//h2[.='Design']/../p")
 
     assert said("workload", growth="20") == [
-        "Resize CSV01 and CSV02 from 3.7 TB (3,456 GiB) to 5.5 TB (5,120 GiB)."
+        "Resize CSV01 and CSV02 from 3.38 TiB (3,456 GiB) to 5 TiB (5,120 GiB)."
     ]
     assert said("nodes", nodes="3")[::2] == [
         "Add the volume CSV03.",

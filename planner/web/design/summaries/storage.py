@@ -15,6 +15,7 @@ from planner.core.formatting import (
     short_gib,
     storage_size,
     tb,
+    windows_size,
 )
 from planner.core.guessed_hardware import has_guessed_volumes
 from planner.core.plan import Plan
@@ -99,7 +100,8 @@ def _figures(plan: Plan) -> Iterator[Figure]:
 
 def _volume_row(plan: Plan, volume: Volume, space: VolumeSpace | None) -> VolumeRow:
     size_gib = volume.size_gib
-    row = VolumeRow(volume.name, _volume_detail(plan, volume), _size_text(size_gib, with_gib=True))
+    size = NOT_SET if size_gib is None else windows_size(size_gib, with_gib=True)
+    row = VolumeRow(volume.name, _volume_detail(plan, volume), size)
     if space is None:
         return row
     if space.undecided:
@@ -108,12 +110,13 @@ def _volume_row(plan: Plan, volume: Volume, space: VolumeSpace | None) -> Volume
     if not is_for_vms:
         return row
     if not size_gib:
-        return replace(row, used=_size_text(space.taken_gib), free=NOT_KNOWN)
+        return replace(row, used=windows_size(space.taken_gib), free=NOT_KNOWN)
     free_gib = size_gib - space.taken_gib
+    free = windows_size(abs(free_gib))
     return replace(
         row,
-        used=_size_text(space.taken_gib),
-        free=_size_text(free_gib) if free_gib >= 0 else f"{_size_text(-free_gib)} short",
+        used=windows_size(space.taken_gib),
+        free=free if free_gib >= 0 else f"{free} short",
         percent=min(100, round(100 * space.taken_gib / size_gib)),
         is_short=free_gib < 0,
     )
@@ -143,9 +146,7 @@ def _volume_note(plan: Plan) -> str:
         size = _size_text(unplaced.taken_gib)
         qualifier = "At least" if unplaced.undecided else "Another"
         note += f" {qualifier} {size} is not assigned to any of these volumes."
-    if len(plan.storage.volumes) > 1:
-        note += " Sizes are rounded, so the rows may not add up to the totals."
-    return note
+    return f"{note} The rows use Windows' units, and the totals use TB, as storage is sold."
 
 
 def _pool_panels(plan: Plan) -> Iterator[Panel]:
