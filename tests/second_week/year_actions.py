@@ -20,6 +20,7 @@ from tests.web.plan.test_returning_client import hardware
 from tests.web.wizard.pages import open_step, visit
 
 COLUMNS = {"column-name": 0, "column-quantity": 1, "column-unit": 2}
+OWN_DESIGN = {"choices": "yes", "planned": "other"}  # none of the suggested changes
 
 
 def import_quote(week, person):
@@ -136,7 +137,8 @@ def add_node_a_year_later(week, person):
     if week.plan.is_change:
         version = reloaded(week.option).version
         assert person.post(week.url("plan-today-complete"), {"version": version}) == (None, False)
-    started = person.browser.post(week.url("plan-change"))
+    choices = person.browser.get(week.url("plan-change"), follow=True)
+    started = person.browser.post(choices.request["PATH_INFO"], OWN_DESIGN)
     option = visit(person.browser, started.url).row
     assert not purchases(option.document), "A change that changes nothing has purchases"
 

@@ -75,8 +75,8 @@ class Order:
         save_offer(stored=stored, offer=offer, version=stored.version, by=self.user)
 
     def enter(self, **values):
-        """Save the Schedule tab with these values."""
-        url = self.url("plan-proposal-edit-schedule")
+        """Save the Dates step with these values."""
+        url = self.url("plan-proposal-edit-dates")
         web = self.web
         entered = {name: str(value) for name, value in values.items()}
         return web.post(url, form_data(web.get(url)) | entered)

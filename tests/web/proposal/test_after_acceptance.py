@@ -6,6 +6,7 @@ from planner.services.offers.accepted import accepted_order
 from planner.services.proposal_links import proposal_for_link
 from planner.services.releases import withdraw_release
 from planner.services.sharing import create_link
+from tests.support.pages import texts
 from tests.support.projects import a_bare_project, accept, plans_of, release
 
 
@@ -14,7 +15,7 @@ def test_versions_page_no_longer_invites_the_client_to_accept(sign_in, alice, pr
 
     page = sign_in(alice).get(reverse("plan-proposal-send", args=[project["B"].code]))
 
-    assert ">Versions</h1>" in page.text
+    assert texts(page, "//h1") == ["Nordsee Logistics has accepted"]
     assert "gets one link" not in page.text
 
 

@@ -467,9 +467,11 @@ def test_pages_agree_from_the_editor_to_the_order(
 
     assert_editor_agrees(editor, bill)
     assert {"tax_name", "start_on", "opening", "liability", "title"} <= form_data(editor).keys()
-    assert "VAT" not in re.findall(r"\w+", editor.text)  # The page holds all of the tabs.
-    assert_says(text_of(editor.text))
-    assert_proposal_agrees(text_of(editor.context["pages"]), bill)
+    text_step = web.get(url("proposal-edit-text"))
+    for page in (editor, web.get(url("proposal-edit-dates")), text_step):
+        assert "VAT" not in re.findall(r"\w+", page.text)
+        assert_says(text_of(page.text), f"Total USD {bill.net:,}")
+    assert_proposal_agrees(text_of(text_step.context["pages"]), bill)
     assert_says(read(url("proposal-send")), f"Price{bill.excluding}", f"USD {bill.net:,}")
     assert_workbook_agrees(web.get(url("proposal-prices")).content, bill)
     costs = read(url("proposal-costs"))

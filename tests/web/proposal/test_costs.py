@@ -108,7 +108,7 @@ def test_costs_compare_vmware_renewal_with_proposal_total(web, priced):
     assert page.text.count('data-label="Migrate, 5 years"') == len(page.context["costs"].lines) + 1
 
     left_out = {"leave-out": "backup support power"}  # one button excludes all unpriced items
-    page = web.post(url, form_data(page, "inputs") | left_out, follow=True)
+    page = web.post(url, form_data(page) | left_out, follow=True)
 
     last = page.context["costs"].last
     assert (last.stay, last.move) == (64 * 315 * 5, total_of(priced, web) + 64 * 395)
@@ -116,7 +116,7 @@ def test_costs_compare_vmware_renewal_with_proposal_total(web, priced):
         "Based on an advisor's estimate of VMware pricing, the migration breaks even in month"
         in page.text
     )
-    page = web.post(url, form_data(page, "inputs") | {"compare": "power"}, follow=True)
+    page = web.post(url, form_data(page) | {"compare": "power"}, follow=True)
     assert [each.item for each in page.context["costs"].open_lines] == ["Electricity"]
 
     end_subscription(web, priced, "2099-12-31")
@@ -129,11 +129,11 @@ def test_proposal_document_shows_cost_comparison_with_sources(web, priced, alice
     items = ("Backup for Hyper-V", "Backup for VMware")
     listed = [ListedPrice(kind="yearly", name=each, cents=90_000, currency="USD") for each in items]
     save_price_list(team=priced.team, prices=listed, seen=list_digest(()), by=alice)
-    sent = form_data(web.get(f"{url}costs/"), "inputs") | {"leave-out": "support power"}
+    sent = form_data(web.get(f"{url}costs/")) | {"leave-out": "support power"}
     quotes = dict.fromkeys(("vcf", "vcf_1"), "400") | {"vcf_source": "Quote 7"}
     costs = web.post(url, sent | quotes, follow=True).context["costs"]  # the former URL
 
-    page = web.post(url, form_data(web.get(url)), follow=True)
+    page = web.post(url, form_data(web.get(url)) | {"then": "text"}, follow=True)
 
     told = page.context["pages"].replace("\u00a0", " ")
     assert f"saves USD {costs.periods[1].saved:,} over three years" in told
@@ -147,12 +147,13 @@ def test_non_vmware_plan_shows_cost_comparison_only_on_request(web, team, alice)
     plan = plan_json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     url = address(create_plan(team=team, plan=plan, by=alice), "proposal")
     before = web.post(url, follow=True)
-    sent = form_data(web.get(url, {"costs": ""}), "inputs") | {"vmware_cores": "64"}
+    text_step = web.get(f"{url}text/")
+    sent = form_data(web.get(url, {"costs": ""})) | {"vmware_cores": "64"}
 
     page = web.post(url.replace("proposal", "costs"), sent, follow=True)  # the former URL
 
-    assert "costs" not in [each.slug for each in before.context["tabs"]]
-    assert "VMware" not in before.text
+    assert "costs" not in [stop.slug for stop in before.context["steps"].stops]
+    assert "VMware" not in before.text + text_step.text
     assert page.context["costs"].vmware_cores == 64
 
 
@@ -167,7 +168,7 @@ def test_proposal_page_asks_for_vmware_core_count_when_rvtools_export_lacks_it(w
     )
     page = web.get(address(row, "proposal-costs"))
     assert "enter the number of cores licensed for VMware" in page.text
-    sent = form_data(page, "inputs") | {"vmware_cores": "64"}
+    sent = form_data(page) | {"vmware_cores": "64"}
     page = web.post(address(row, "proposal"), sent, follow=True)
 
     assert page.context["costs"].vmware_cores == 64
@@ -177,9 +178,7 @@ def test_cost_of_staying_on_vmware_uses_cores_of_new_servers_when_hosts_are_repl
     web, priced
 ):
     """Two new servers have 32 cores each, which is raised to VMware's 72-core minimum order."""
-    sent = form_data(web.get(address(priced, "proposal-costs")), "inputs") | {
-        "replaces_hosts": "on"
-    }
+    sent = form_data(web.get(address(priced, "proposal-costs"))) | {"replaces_hosts": "on"}
 
     page = web.post(address(priced, "proposal-costs"), {**sent, "least_order": "on"}, follow=True)
 
@@ -189,7 +188,7 @@ def test_cost_of_staying_on_vmware_uses_cores_of_new_servers_when_hosts_are_repl
 
 
 def test_entered_cost_keeps_exact_amount_and_source(web, priced):
-    sent = form_data(web.get(address(priced, "proposal-costs")), "inputs")
+    sent = form_data(web.get(address(priced, "proposal-costs")))
 
     wrong = web.post(address(priced, "proposal-costs"), sent | {"training": "much"})
     sent |= {"training": "1234567.891", "training_source": "Quote 7"}
@@ -198,17 +197,17 @@ def test_entered_cost_keeps_exact_amount_and_source(web, priced):
     assert wrong.context["costs"].form.errors["training"]
     (shown,) = [each for each in page.context["costs"].form.prices if each.title == "Training"]
     assert (shown.amount.value(), shown.source.value()) == ("1234567.891", "Quote 7")
-    assert web.post(address(priced, "proposal-costs"), form_data(page, "inputs")).status_code == 302
+    assert web.post(address(priced, "proposal-costs"), form_data(page)).status_code == 302
 
 
 def test_cost_in_other_currency_is_ignored_but_not_deleted(web, priced):
     url = address(priced, "proposal")
-    sent = form_data(web.get(f"{url}costs/"), "inputs")
+    sent = form_data(web.get(f"{url}costs/"))
     web.post(url, sent | {"vcf": "400", "vcf_source": "Quote 7"})
     web.post(url, form_data(web.get(url)) | {"currency": "EUR"})
 
     page = web.get(f"{url}costs/")
-    web.post(url, form_data(page, "inputs"))
+    web.post(url, form_data(page))
 
     assert "VMware Cloud Foundation has not been priced for terms of 1, 3 and 5 years" in page.text
     assert stored_move(priced).settings.costs.prices["vcf"].currency == "USD"
@@ -248,13 +247,13 @@ def test_fields_come_before_the_results_until_every_line_is_priced(web, row):
     url = address(row, "proposal-costs")
 
     page = web.get(url)
-    assert page.text.index('id="inputs"') < page.text.index("Cost by item")
+    assert page.text.index('id="answers"') < page.text.index("Cost by item")
 
-    sent = form_data(page, "inputs") | {"leave-out": "backup support power"}
+    sent = form_data(page) | {"leave-out": "backup support power"}
     page = web.post(url, sent, follow=True)
-    assert page.text.index("Cost by item") < page.text.index('id="inputs"')
+    assert page.text.index("Cost by item") < page.text.index('id="answers"')
     # Enter selects a form's first button, which must not exclude a line.
-    assert re.search(r'form="inputs"[^>]*>([^<]*)', page.text)[1] == "Save and recalculate"
+    assert re.search(r'form="answers"[^>]*>([^<]*)', page.text)[1] == "Save and recalculate"
 
 
 def test_subscription_end_date_has_one_form_and_determines_the_months(web, row):
@@ -262,7 +261,7 @@ def test_subscription_end_date_has_one_form_and_determines_the_months(web, row):
     url = address(row, "proposal-costs")
     page = web.get(url)
     assert "from the end of the subscription" not in page.text
-    sent = form_data(page, "inputs")
+    sent = form_data(page)
 
     assert "now has its own form" in web.post(url, sent | {"vmware_ends": "2099-12-31"}).text
     assert address(row, "tasks-migration") in page.text

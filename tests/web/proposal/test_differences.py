@@ -60,7 +60,7 @@ class Migration(Project):
     def quote_renewal(self, amount):
         url = self.url("plan-proposal-costs")
         typed = {"vmware_total": amount, "leave-out": "backup support power"}
-        assert self.web.post(url, form_data(self.web.get(url), "inputs") | typed).status_code == 302
+        assert self.web.post(url, form_data(self.web.get(url)) | typed).status_code == 302
 
     def design(self, path, value):
         save(self.row, self.user, lambda plan: with_value(plan, path, value))

@@ -24,7 +24,7 @@ def test_pdf_is_prerendered_on_page_open_but_not_after_save(web, row, proposal_u
     )
 
     assert f'hx-post="{proposal_url}prepare/"' in web.get(proposal_url).text
-    assert 'value="proposal" hx-post=' in saved.text
+    assert 'value="proposal" hx-post=' in web.get(f"{proposal_url}send/").text
     assert f"{proposal_url}prepare/" not in saved.text
 
 

@@ -77,13 +77,19 @@ def test_reviewer_sees_the_due_questions_on_send(row, alice, bob):
 
 
 def test_send_and_order_follow_the_stage_of_the_project(web, row, alice):
+    order_url = reverse("plan-proposal", args=[row.code])
     release = release_offer({"A": row}, {"A": row.document}, alice)
     assert due_on(web, row, "plan-proposal-send") == FOR_ORDER  # The others are our own.
 
     release.refresh_from_db()
     accept(release, alice, "A")
-    assert due_on(web, row, "plan-proposal") == FOR_ORDER
+    order = visit(web, order_url)
+    assert [question.text for question in order.response.context["due_questions"]] == FOR_ORDER
+    questions = order.follow("Answer 6 open questions")
+    assert questions.texts("//*[@id='open-questions']//li//p[1]")[:6] == FOR_ORDER
     assert due_on(web, row, "plan-proposal-send") == FOR_BUILD
 
     enter_stage(row=reloaded(row), stage="ordered", by=alice)
-    assert due_on(web, row, "plan-proposal") == []
+    order = visit(web, order_url)
+    assert order.response.context["due_questions"] == []
+    assert "before ordering" not in order.text

@@ -1,19 +1,23 @@
-"""Tests for the proposal editor's tabs, wording and buttons, and for the accepted order."""
+"""Tests for the proposal editor's steps, wording and buttons, and for the accepted order."""
 
+import json
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
+from lxml import html
 
 from planner.offers.clauses import Clause
 from planner.offers.phases import MIGRATION
 from planner.offers.placeholders import standard_fields
+from planner.offers.schema import Situation
 from planner.offers.tailoring import NEW_VMS
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option
 from planner.services.offers.storing import current_offer, save_offer
 from planner.services.plans.saving import save_plan
 from tests.documents.proposal.reading import Html
-from tests.support.pages import form_data
+from tests.support.pages import form_data, texts
 from tests.support.projects import accept, plans_of, release
 from tests.web.proposal.test_proposal import offer_of, priced, totals
 
@@ -47,13 +51,13 @@ def test_price_table_has_headers_units_and_discount(web, proposal_url):
 
 def test_save_returns_to_its_tab_in_the_option_that_was_open(web, row, alice):
     url = f"/plans/{add_option(row=row, by=alice).code}/proposal/"
-    page = web.get(f"{url}terms/")
+    page = web.get(f"{url}text/")
 
-    saved = web.post(f"{url}terms/", form_data(page) | {"payment_days": "14"})
+    saved = web.post(f"{url}text/", form_data(page) | {"payment_days": "14"})
 
-    assert [each.url for each in page.context["tabs"] if each.current] == [f"{url}terms/"]
+    assert page.context["steps"].current.url == page.context["action"] == f"{url}text/"
     assert f"/plans/{row.code}/proposal/" not in page.text.partition("<main")[2]
-    assert (saved.url, offer_of(row).payment_days) == (f"{url}terms/", 14)
+    assert (saved.url, offer_of(row).payment_days) == (f"{url}text/", 14)
 
 
 def test_review_and_send_saves_first_unless_input_is_invalid(web, row, proposal_url):
@@ -129,13 +133,13 @@ def test_accepted_order_keeps_its_price_while_design_and_draft_change(
     editor = web.get(f"{proposal_url}prices/")
     revised = web.post(proposal_url, form_data(editor) | {"day_rate": "2000"}, follow=True)
 
-    assert "You are revising a proposal that the client has accepted." in revised.text
+    assert "The accepted order stands until you send a new version." in Html(revised.text).text
     for code in (row.code, option.code):
         text = Html(web.get(f"/plans/{code}/proposal/").text).text
         assert f"accepted option B for EUR {price}" in text
         assert "5 servers" in text
         assert "Jane Doe (CFO)" in text
-        assert "Revise proposal" in text
+        assert "Revise the proposal" in text
         assert "Recommended" not in text
 
 
@@ -148,25 +152,55 @@ def test_all_amounts_have_two_decimals_if_one_has_cents(sign_in, alice, project)
 
 
 def test_start_before_the_decision_is_explained_once_at_its_field(sign_in, alice, project):
-    web, url = sign_in(alice), f"/plans/{project['A'].code}/proposal/schedule/"
+    web, url = sign_in(alice), f"/plans/{project['A'].code}/proposal/dates/"
     sent = form_data(web.get(url)) | {"valid_until": "2099-02-11"}
 
     early = web.post(url, sent | {"start_on": "2099-01-05"}, follow=True)
     sent = form_data(early) | {"start_on": "2099-03-02"}
     later = web.post(url, sent, follow=True)
 
-    assert early.context["start_on"] == "5 January 2099"
+    assert texts(early, "//*[@id='calculated-start_on']") == ["5 January 2099"]
     assert early.text.count("has until 11 February 2099 to decide") == 1
     assert not later.context["start_remark"]
 
 
 def test_tab_button_saves_the_input_and_opens_its_tab_without_javascript(web, row, proposal_url):
-    page = web.get(f"{proposal_url}cover/")
-    assert 'form="answers" name="then" value="terms"' in page.text
+    page = web.get(f"{proposal_url}text/")
+    buttons = "//nav[@aria-label='Proposal steps']//button[@form='answers'][@name='then']/@value"
+    assert html.fromstring(page.text).xpath(buttons) == ["prices", "dates", "text", "send"]
 
-    saved = web.post(f"{proposal_url}cover/", form_data(page) | {"title": "New", "then": "terms"})
+    saved = web.post(f"{proposal_url}text/", form_data(page) | {"title": "New", "then": "dates"})
 
-    assert (saved.url, offer_of(row).title) == (f"{proposal_url}terms/", "New")
+    assert (saved.url, offer_of(row).title) == (f"{proposal_url}dates/", "New")
+
+
+def test_form_of_version_1_8_saves_and_leads_to_the_step_of_its_tab(web, row, proposal_url):
+    """The file has the form that 1.8.0 rendered for the proposal of the ``web`` fixture."""
+    form = json.loads(Path(__file__).with_name("editor-form-1.8.0.json").read_text())
+    before = offer_of(row)
+
+    for tab, values, step, sections in (
+        ("prices", {"day_rate": "1300", "then": "schedule"}, "dates", []),
+        ("schedule", {"start_on": "2099-03-02", "then": "texts"}, "text", ["opening"]),
+        ("texts", {"windows_server": "2016", "then": "terms"}, "text", ["terms"]),
+        ("terms", {"payment_days": "14", "then": "cover"}, "text", ["cover"]),
+        ("cover", {"title": "Platform"}, "text", ["cover"]),  # the Save button
+    ):
+        page = web.post(f"{proposal_url}{tab}/", form | values, follow=True)
+
+        assert page.redirect_chain
+        assert page.context["steps"].current.slug == step
+        assert html.fromstring(page.text).xpath("//details[@data-chapter][@open]/@id") == sections
+
+    offer = offer_of(row)
+    saved = {
+        "day_rate_cents": 130_000,
+        "start_on": "2099-03-02",
+        "situation": Situation(windows_server="2016"),
+        "payment_days": 14,
+        "title": "Platform",
+    }
+    assert offer == replace(before, **saved)
 
 
 def test_editor_says_what_is_printed_for_empty_fields(web, row, alice, proposal_url):

@@ -21,6 +21,7 @@ from planner.web.proposal.price_table import short_day
 from tests.documents.proposal.reading import plain, sheet, word_text
 from tests.support.pages import form_data
 from tests.web.proposal.test_proposal import (
+    blockers,
     offer_of,
     price_names,
     priced,
@@ -93,7 +94,9 @@ def test_price_of_old_server_configuration_is_used_again_when_plan_reverts_to_it
         assert totals(each) == ["Not priced"]
         assert rows_of(each)[NOW].note == "Previously 15,480 (the price is for 512 GiB of memory)"
     assert totals(done) == ["298,360"]
-    assert rows_of(done)[NOW].note.startswith("Entered ")
+    assert rows_of(done)[NOW].note == ""
+    (entered,) = (line for line in offer_of(row).prices if line.unit_price_cents == 2_100_000)
+    assert entered.priced_on == timezone.localdate().isoformat()
 
     save_nodes(row, alice, number=5, memory_gib=512)
     assert totals(web.get(proposal_url)) == ["270,760"]
@@ -204,7 +207,7 @@ def test_day_rate_is_required_even_without_work_days(row, proposal_url, alice, s
 
     page = web.post(proposal_url, sent | {"day_rate": "", "days-2-A": ""}, follow=True)
 
-    assert page.context["hurdles"] == []  # the price table already shows the missing rate
+    assert blockers(page) == []  # the price table already shows the missing rate
     assert ">2 items not priced</a>" in page.text  # the day rate and the work
     assert "The day rate has not been set." in web.get(f"{proposal_url}send/").text
 
@@ -219,7 +222,7 @@ def test_missing_core_count_leaves_total_incomplete_and_hides_license_price_fiel
     assert totals(page) == ["Not priced"]
     (licenses,) = [row for name, row in rows_of(page).items() if name.startswith("Windows ")]
     assert licenses.field is None
-    (hurdle,) = page.context["hurdles"]
+    (hurdle,) = blockers(page)
     assert hurdle.text == (
         "Pricing is incomplete. Windows Server 2022 Datacenter: the plan does not specify the "
         "processor and core counts for each node."

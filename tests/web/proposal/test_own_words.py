@@ -99,7 +99,7 @@ def test_long_text_is_refused_at_its_field_and_kept(web, row, name):
     page = edit(web, row, {name: "x" * 2_003}, follow=True)
 
     ((anchor, message),) = page.context["errors"]
-    assert (anchor, page.context["open_tabs"]) == (f"id_{name}", ["texts"])
+    assert (anchor, page.context["open_tabs"]) == (f"id_{name}", {"text"})
     assert "2,000" in message
     assert form_data(page)[name] == ["x" * 2_003]
     assert current_offer(row).version == 1
@@ -127,6 +127,7 @@ def test_viewer_cannot_edit_the_texts(web, row, proposal_url, sign_in, bob):
     row.team.memberships.update_or_create(user=bob, defaults={"role": "viewer"})
     viewer = sign_in(bob)
 
-    assert "opening" not in form_data(viewer.get(proposal_url))
+    for url in (proposal_url, f"{proposal_url}text/"):
+        assert "opening" not in form_data(viewer.get(url))
     assert viewer.post(proposal_url, data).status_code == 404
     assert stored(row).opening is None

@@ -171,5 +171,5 @@ def test_passage_links_never_replace_a_page_with_a_form(web, row, proposal_url):
     links = LINK.findall(web.get(page_url(row)).context["pages"])
     form_url = next(url for _, url, text in links if SERVERS in text)
 
-    assert targets(proposal_url) == targets(form_url) == {"_blank"}
+    assert targets(f"{proposal_url}text/") == targets(form_url) == {"_blank"}
     assert targets(page_url(row)) == {"_top"}

@@ -68,9 +68,8 @@ def check_links(web, row, editor, passages):
 def test_every_passage_is_editable_has_a_field_or_is_calculated(web, team, alice, job):
     row = create_project(job, team, alice)
     create(web, row)
-    editor = edit(
-        web, row, {"liability": "It is limited.", "paragraph_order": "Please sign."}, follow=True
-    )
+    values = {"liability": "It is limited.", "paragraph_order": "Please sign."}
+    editor = edit(web, row, values | {"then": "text"}, follow=True)
     passages = draft_of(row, alice).passages
     check_links(web, row, editor, passages)
 

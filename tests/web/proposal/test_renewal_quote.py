@@ -34,7 +34,7 @@ def test_yearly_total_needs_no_cores_and_its_complete_result_is_on_page_1(web, r
     create(web, row)
     edit(web, row, {"days-2-A": "5"})
 
-    form = form_data(web.get(url), "inputs") | {"vmware_total": "41,000"}
+    form = form_data(web.get(url)) | {"vmware_total": "41,000"}
     assert "is in USD" in web.post(url, form | {"vmware_total": "USD 41,000"}).text
     assert web.post(url, form).status_code == 302
 
@@ -55,7 +55,7 @@ def test_incomplete_comparison_is_omitted_with_a_warning(web, row, alice):
     url = reverse("plan-proposal-costs", args=[row.code])
     create(web, row)
     edit(web, row, {"days-2-A": "5"})
-    form = form_data(web.get(url), "inputs") | {"vmware_total": "41,000"}
+    form = form_data(web.get(url)) | {"vmware_total": "41,000"}
 
     for values, is_complete in (({}, False), ({"leave-out": "backup support power"}, True)):
         web.post(url, form | values)
@@ -82,7 +82,7 @@ def test_last_step_links_to_the_costs(web, row):
 def test_retirement_decides_the_renewal_and_both_warnings(web, row, alice, days_late):
     url = reverse("plan-proposal-costs", args=[row.code])
     create(web, row)
-    web.post(url, form_data(web.get(url), "inputs") | {"vmware_total": "41,000"})
+    web.post(url, form_data(web.get(url)) | {"vmware_total": "41,000"})
     retired_on = draft_of(row, alice).prepared.proposal.calendar.move_until
     last_day = retired_on - datetime.timedelta(days=days_late)
     plan = replace(row.document, migration=MigrationChoices(vmware_ends_on=str(last_day)))

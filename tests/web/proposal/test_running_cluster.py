@@ -67,10 +67,11 @@ def test_changes_are_priced_on_one_page_and_the_soundest_is_featured(web, team, 
     today, first, second = a_running_project(team, alice, add_node, lambda _: improved())
 
     page = create(web, today, follow=True)
+    preview = web.get(reverse("plan-proposal-edit-text", args=[today.code]))
     edit(web, second)
 
     result = draft_of(today, alice)
-    assert "provided by you" not in page.text
+    assert "provided by you" not in page.text + preview.text
     assert result.is_final
     assert (result.rows, result.offer.best) == ({"A": first, "B": second}, "B")
     names = [option.name for option in result.prepared.proposal.offer.options]

@@ -318,7 +318,9 @@ def test_guest_can_approve_plan_but_not_proposal(team, alice, carol, mallory, si
         sign_in(user).post(page(row, "proposal-send-answer"), sent | {"answer": "approved"})
         return approval.approvals(stored.revisions.get(), {"A": 1, "B": 1})
 
-    assert "client proposal" not in sign_in(mallory).get(page(row)).text.lower()
+    to_guest = sign_in(mallory).get(page(row)).text
+    assert "client proposal" not in to_guest.lower()
+    assert "Proposal steps" not in to_guest
     assert answer(mallory) == []
     assert [each.reviewer for each in answer(carol)] == [carol]
     approved = approval.approvals(row.revisions.get())
@@ -329,7 +331,8 @@ def test_guest_can_approve_plan_but_not_proposal(team, alice, carol, mallory, si
         version=stored.version,
         by=alice,
     )
-    assert "has not been approved yet" in sign_in(alice).get(page(row)).text
+    changed_draft = sign_in(alice).get(page(row)).context
+    assert (bool(changed_draft["approved"]), changed_draft["lacks_approval"]) == (False, True)
 
 
 def test_legacy_approval_urls_for_plan_and_proposal_each_approve_only_their_own_document(

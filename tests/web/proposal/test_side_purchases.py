@@ -18,6 +18,7 @@ from tests.web.proposal.test_running_cluster import draft_of
 pytestmark = pytest.mark.django_db
 
 EXCLUDED = "The price excludes cables"
+TO_PREVIEW = {"then": "text"}  # the step that shows the proposal
 
 
 @pytest.fixture
@@ -32,13 +33,13 @@ def save(web, row, alice, proposal_url):
 
 
 def test_purchase_is_excluded_until_it_is_priced_and_can_then_be_renamed(save, row):
-    page = save({})
+    page = save(TO_PREVIEW)
     before = total(read_offer(current_offer(row)), "A")
     assert EXCLUDED in page.text
     assert page.context["table"].open_prices == []
 
     save({"purchase-cables": "25"})
-    page = save({"prices-0-name": "Patch leads"})
+    page = save({"prices-0-name": "Patch leads"} | TO_PREVIEW)
 
     offer = read_offer(current_offer(row))
     (line,) = (line for line in offer.prices if line.name == "Patch leads")
@@ -82,8 +83,9 @@ def test_only_a_suggested_quantity_follows_the_plan(save, row, alice, typed, fol
 def test_custom_line_ends_the_exclusion_that_it_covers(save):
     save({"purchase-cables": "25"})
 
-    assert EXCLUDED in save({"prices-0-name": "Patch leads", "prices-0-supplies": ""}).text
-    assert EXCLUDED not in save({"prices-0-supplies": "cables"}).text
+    unrelated = {"prices-0-name": "Patch leads", "prices-0-supplies": ""}
+    assert EXCLUDED in save(unrelated | TO_PREVIEW).text
+    assert EXCLUDED not in save({"prices-0-supplies": "cables"} | TO_PREVIEW).text
 
 
 @pytest.mark.parametrize("price", ["a lot", "25 CHF"])

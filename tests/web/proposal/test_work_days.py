@@ -104,8 +104,8 @@ def test_missing_days_name_their_option(web, project):
 
     page = web.post(url, form_data(web.get(url)) | {"days-2-B": ""}, follow=True)
 
-    (remark,) = (text for text in page.context["remarks"] if "Build and test" in text)
-    assert "option B" in remark
+    (remark,) = (notice for notice in page.context["notices"] if "Build and test" in notice.text)
+    assert "option B" in remark.text
 
 
 def test_days_for_a_new_cluster_are_suggested_but_not_sold_until_entered(web, team, alice):

@@ -31,7 +31,7 @@ def publish(row, alice):
 
 def open_form(web, row, **query):
     page = web.get(reverse("plan-access", args=[row.code], query=query))
-    return html.fromstring(page.text).get_element_by_id("new-link").find("form")
+    return html.fromstring(page.text).get_element_by_id("new-link").find(".//form")
 
 
 def submit(web, form, **values):
@@ -70,8 +70,9 @@ def test_send_page_preselects_the_proposal_until_other_content_is_chosen(
     submit(web, open_form(web, row, shown="proposal"), **choice)
 
     assert has_prices(ShareLink.objects.get()) is is_priced
-    page = html.fromstring(web.get(reverse("plan-access", args=[row.code])).text)
-    assert ("with prices" in page.xpath("string(//td[@data-label='Content'])")) is is_priced
+    page = visit(web, reverse("plan-access", args=[row.code]))
+    (link,) = page.texts("//*[@id='links']//li[.//a='Contractor']")
+    assert ("with prices" in link) is is_priced
 
 
 @pytest.mark.parametrize(
