@@ -7,7 +7,7 @@ from planner.offers.schedule import without_phase_dates
 from planner.offers.schema import Offer
 from planner.services.offers.first_offer import first_offer
 from planner.services.offers.storing import OfferConflictError, create_offer, current_offer
-from planner.services.projects.plan_stage import plan_stage
+from planner.services.projects.status_cache import status_of
 from planner.web.proposal.access import OpenedProposal
 from planner.web.proposal.cost_sheets import inherit_markups
 
@@ -28,15 +28,16 @@ def unsaved_offer(opened: OpenedProposal, user: User) -> Offer:
     return offer_json.loads(offer_json.dumps(without_phase_dates(offer)))
 
 
-def is_in_operation(opened: OpenedProposal) -> bool:
-    return plan_stage(opened.row.chosen_option).is_in_operation
+def would_end_operation(opened: OpenedProposal) -> bool:
+    """Return whether a first proposal would take the project back to a draft."""
+    return status_of(opened.row.project).stage == "operation"
 
 
 def store_first_offer(opened: OpenedProposal, offer: Offer, user: User) -> StoredOffer:
     """Create the proposal, unless it exists. A running cluster's is for an assessment."""
     if stored := current_offer(opened.row):
         return stored
-    if is_in_operation(opened) and not is_description(opened.plan):
+    if would_end_operation(opened) and not is_description(opened.plan):
         raise InOperationError(IN_OPERATION)
     stored = create_offer(row=opened.row, offer=offer, by=user)
     inherit_markups(stored)
@@ -55,4 +56,6 @@ def proposal_to_fill(
     stored = current_offer(opened.row)
     if stored and replaces != str(stored.version):
         raise OfferConflictError(("the whole proposal",), stored, stored.changed_by)
+    if not stored and would_end_operation(opened):
+        raise InOperationError(IN_OPERATION)
     return store_first_offer(opened, offer, user)

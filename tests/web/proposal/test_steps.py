@@ -8,6 +8,7 @@ from django.urls import reverse
 from planner.models import Offer as StoredOffer
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer
+from planner.services.plans.today import become_today
 from planner.services.projects.stages import enter_stage
 from planner.services.standard_texts import save_texts, texts_digest, texts_of
 from planner.sizing import quick_start
@@ -211,3 +212,17 @@ def test_team_that_saved_its_texts_gets_no_lawyers_warning(web, team, design, al
     save_texts(team=team, texts=texts, seen=texts_digest(texts), by=alice)
 
     assert LAWYER not in open_page(web, "plan-proposal-edit-text", design).text
+
+
+def test_first_form_of_a_change_does_not_end_its_operation(web, team, alice):
+    today, option = a_running_project(team, alice, lambda plan: plan)
+    first_form = open_page(web, "plan-proposal", option)
+    become_today(row=option, version=option.version, by=alice)
+
+    select_next(first_form)
+
+    assert not StoredOffer.objects.exists()
+    assert current_status(today).stage == "operation"
+    assert not open_page(web, "plan-wizard-result", today).tree.xpath(
+        "//form[contains(@action, 'proposal')]"
+    )
