@@ -7,7 +7,9 @@ from django.urls import reverse
 
 from planner.models import Plan as PlanRow, Project
 from planner.services.offers.first_offer import create_first_offer
+from planner.services.offers.options import add_option
 from planner.services.plans.today import become_today
+from planner.services.projects.plan_stage import plan_stage
 from tests.second_week.person import Person
 from tests.support.jobs import (
     RISK,
@@ -276,3 +278,60 @@ def test_plan_a_change_opens_the_change_that_exists(web, team, alice, data):
 
     assert again.row == option
     assert option.project.plans.count() == 2
+
+
+def test_option_that_was_not_built_never_goes_into_operation(web, team, alice):
+    unbuilt = job_at("design", team, alice)
+    built = add_option(row=unbuilt, by=alice)
+    complete_steps(built, alice)
+    overview = open_page(web, "plan", unbuilt)
+    assert overview.follow("View build steps").row == built
+
+    press(overview, "Mark as in operation")
+    web.post(reverse("plan-change", args=[unbuilt.code]), {"choices": "yes", "planned": "other"})
+
+    assert plan_stage(reloaded(built)).is_in_operation
+    assert plan_stage(reloaded(unbuilt)).is_not_chosen
+    assert Project.objects.count() == 1
+    assert "in operation" not in main_text(open_link(client_link(unbuilt, alice, "design")))
+    assert open_page(web, "plan", unbuilt).follow("Open option B").row == built
+    change = open_page(web, "plan-proposal", unbuilt).follow("Plan a change")
+    assert (change.row, change.texts("//h1")) == (built, ["What should change?"])
+
+
+def test_desk_check_leaves_the_way_to_send_a_draft(web, team, alice):
+    row = job_at("design", team, alice)
+    create_first_offer(row=row, by=alice)
+
+    complete_steps(row, alice, slice(1))
+
+    send = open_page(web, "plan", row).follow("Review and send")
+    assert send.path == reverse("plan-proposal-send", args=[row.code])
+
+
+def test_change_can_be_declined_and_reconsidered_in_operation(web, team, alice):
+    def object_with(page, name):
+        (key,) = page.tree.xpath(f"//button[@name='{name}']/@value")
+        form = page.tree.get_element_by_id("objections")
+        return Page(web, web.post(form.action, dict(form.form_values()) | {name: key}, follow=True))
+
+    def changes(page):
+        return page.texts("//ol[@aria-label='Recommended changes']/li//b")
+
+    first = open_page(web, "plan-change", job_at("operation", team, alice))
+
+    declined = object_with(first, "decline")
+    again = object_with(declined, "reconsider")
+
+    assert declined.path == again.path == first.path
+    assert changes(declined) != changes(first) == changes(again)
+
+
+@pytest.mark.parametrize("stage", ["accepted", "ordered", "operation"])
+def test_send_counts_the_questions_that_are_due_next(web, team, alice, stage):
+    row = job_at(stage, team, alice)
+
+    due = open_page(web, "plan-questions", row).response.context
+    on_send = open_page(web, "plan-proposal-send", row).response.context["due_questions"]
+
+    assert len(on_send) == (due["due_count"] if due["first_deadline"] else 0)
