@@ -11,7 +11,7 @@ from planner.schema import Certification
 from planner.sizing import quick_start
 from tests.support.builders import example
 from tests.support.jobs import RISK, client_link, job_at, open_link, open_page, three_nic_plan
-from tests.support.projects import reloaded
+from tests.support.projects import a_running_project, reloaded
 from tests.web.wizard.pages import Page, open_step, press, text_of, visit
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
@@ -142,3 +142,45 @@ def test_every_page_gives_a_volume_the_size_in_the_drawing(web, team, alice):
         (text,) = page.texts("//body")
         assert size in text, page.path
         assert "2.5 TB" not in text, page.path
+
+
+def test_acceptance_without_a_location_keeps_the_reason(web, team, alice):
+    row = job_at("design", team, alice)
+    page = open_page(web, "plan-findings", row)
+    form = page.tree.xpath("//form[.//input[@name='finding'][@type='checkbox']]")[0]
+    for other in page.tree.xpath("//details[contains(@class, 'accept')]/form"):
+        if other is not form:
+            other.drop_tree()
+    form.xpath(".//textarea")[0].text = "Too costly"
+    for checkbox in form.xpath(".//input[@name='finding']"):
+        checkbox.checked = False
+
+    refused = press(page, "Accept the finding")
+    assert not reloaded(row).document.accepted
+    press(refused, "Accept the finding")
+
+    assert {each.reason for each in reloaded(row).document.accepted} == {"Too costly"}
+
+
+def test_acceptance_that_the_team_policy_overrules_can_be_withdrawn(web, team, alice):
+    row = job_at("design", team, alice)
+    page = open_page(web, "plan-findings", row)
+    page.tree.xpath("//textarea[@name='reason']")[0].text = "The budget is fixed."
+    press(page, "Accept the finding")
+    rules = [each.rule for each in reloaded(row).document.accepted]
+    team.policy = {"refused": rules}
+    team.save()
+
+    press(open_page(web, "plan-findings", row), "Withdraw acceptance")
+
+    assert not reloaded(row).document.accepted
+
+
+def test_every_rule_of_a_problem_can_be_commented_on(web, team, alice):
+    (today,) = a_running_project(team, alice)
+
+    page = open_page(web, "plan-findings", today)
+
+    links = page.tree.xpath("//a[@class='say']/@href")
+    rules = {fold.rule.id for entry in page.response.context["entries"] for fold in entry.folds}
+    assert {re.search(r"rule=([^&]+)", link)[1] for link in links} == rules
