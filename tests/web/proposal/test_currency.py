@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.services.offer_defaults import is_unnamed_device
-from planner.services.offers.first_offer import create_first_offer
+from planner.services.offers.first_offer import first_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
@@ -25,7 +25,7 @@ def row(team, alice):
         earlier = create_plan(team=team, plan=plan, by=alice)
         create_offer(row=earlier, offer=replace(offer, prices=lines), by=alice)
     row = create_plan(team=team, plan=plan, by=alice)
-    create_first_offer(row=row, by=alice, for_editor=True)
+    create_offer(row=row, offer=first_offer(row=row, by=alice, for_editor=True), by=alice)
     return row
 
 
