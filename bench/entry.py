@@ -137,13 +137,13 @@ def fill_prices(hand: Hand) -> None:
 
 
 def enter_prices(hand: Hand) -> None:
-    """Enter the missing prices, and save them without sending the proposal."""
+    """Enter the missing prices, and save them by going on to the next step."""
     fill_prices(hand)
-    hand.press("Save")
+    hand.press("Next: Dates")
 
 
 def send(hand: Hand, run_worker: Callable[[], object] = lambda: None) -> str:
-    """Publish the proposal that the browser shows, and return the URL of the client's link.
+    """Publish the proposal whose prices the browser shows, and return the URL of the client's link.
 
     Tests, in which no worker runs, pass ``run_worker`` to create the PDF.
     """
