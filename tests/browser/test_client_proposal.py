@@ -10,20 +10,25 @@ from planner.designer.answering import derive
 from planner.models import Plan as PlanRow
 from planner.services import worker
 from planner.services.plans.saving import create_plan
-from tests.browser.conftest import sign_in, violations
+from tests.browser.conftest import barriers, sign_in, violations
 from tests.browser.walk import press
 from tests.sizing.answer_sets import THREE_NODES
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 
-def create_and_download(page, button):
+def create_and_download(page, landmark, button):
     """Click a download button, run the worker, and return the downloaded file's content."""
     with page.expect_download(timeout=120_000) as caught:
-        page.get_by_role("main").get_by_role("button", name=button).click()
+        page.get_by_role(landmark).get_by_role("button", name=button).click()
         page.get_by_text("The background service is not responding.").wait_for()
         worker.run_batch()
     return io.BytesIO(caught.value.path().read_bytes())
+
+
+def open_step(page, title):
+    steps = page.get_by_role("navigation", name="Proposal steps")
+    press(page, steps.get_by_role("link", name=title))
 
 
 def enter_prices(page):
@@ -47,37 +52,39 @@ def test_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
     row = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
     sign_in(page, alice.email, f"/plans/{row.code}/")
     press(page, page.get_by_role("link", name="Proposal", exact=True).first)
-    press(page, page.get_by_role("button", name="Create proposal"))
 
     enter_prices(page)
     page.locator("#total-A .sum", has_not_text="Not priced").wait_for()  # updates live
     total = page.locator("#total-A .sum").inner_text()
+    open_step(page, "Text and terms")
     pages = page.frame_locator("#pages")
     pages.get_by_text("Price excluding VAT").wait_for()
-    press(page, page.get_by_role("button", name="Save", exact=True))
+    open_step(page, "Prices")
     assert page.locator("#total-A .sum").inner_text() == total
     assert violations(page) == []
 
     press(page, page.get_by_role("button", name="Add option"))
     press(page, page.get_by_role("link", name="Proposal", exact=True).first)
-    page.get_by_role("link", name="Texts").click()
+    open_step(page, "Text and terms")
+    page.locator("#options > summary").click()
     page.fill("#id_name_B", "Second way")
-    page.get_by_role("link", name="Schedule").click()  # another tab keeps the unsaved input
     pages.get_by_text("Second way").first.wait_for()
-    for part in (page.get_by_role("main"), page.get_by_role("banner")):
-        part.get_by_role("button", name="Download proposal").click()
-        part.get_by_text("Your changes have not been saved yet.").wait_for()
-    press(page, page.get_by_role("button", name="Save", exact=True))
-    assert page.url.endswith("/proposal/schedule/")
-    assert violations(page) == []
+    assert barriers(page) == {}
+    open_step(page, "Dates")  # Leaving a step saves it.
+    assert page.url.endswith("/proposal/dates/")
+    assert barriers(page) == {}
 
-    pdf = pypdf.PdfReader(create_and_download(page, "Download proposal"))
-    word = docx.Document(create_and_download(page, "Download Word file"))
+    open_step(page, "Text and terms")
+    page.locator("#cover > summary").click()
+    page.fill("#id_reference", "Q-77")  # The download saves it first.
+    pdf = pypdf.PdfReader(create_and_download(page, "banner", "Download proposal"))
+    press(page, page.get_by_role("button", name="Next: Send"))
+    word = docx.Document(create_and_download(page, "main", "Download Word file"))
+    assert "Q-77" in pdf.pages[0].extract_text()
     assert f"EUR {total}" in pdf.pages[0].extract_text().replace("\u00a0", " ")
     assert len(pdf.pages) == 7
     assert "Second way" in "".join(node.text or "" for node in word.element.body.iter())
 
-    press(page, page.get_by_role("button", name="Review and send"))
     for number in (1, 2):
         if number == 2:
             page.get_by_text("Publish a new version").click()

@@ -135,7 +135,7 @@ def test_edits_stay_in_place_through_design_changes_and_publishing(page, team, a
     use(page, "button", "Create a client proposal")
     page.goto(reverse("plan-proposal-edit-texts", args=[row.code]))
     enter(page, "Opening paragraph", OPENING)
-    use(page, "button", re.compile("^Save"))
+    use(page, "button", re.compile("^Save$"))
     change_answer(page, row, "nodes", "Server 1 memory", "512")
     change_answer(page, row, "addresses", "Node names", "NW-HV1, NW-WEST")
     page.goto(reverse("plan-proposal-passages", args=[row.code]))
@@ -147,7 +147,7 @@ def test_edits_stay_in_place_through_design_changes_and_publishing(page, team, a
     with page.expect_download() as published:
         page.keyboard.press("Enter")
     proposals.append(text_of(published.value))
-    proposals.append(downloaded_text(page, reverse("plan-proposal", args=[row.code]), "Word"))
+    proposals.append(downloaded_text(page, reverse("plan-proposal-send", args=[row.code]), "Word"))
     for text in proposals:
         assert_in_order(text, OPENING, window, *TASKS)
 

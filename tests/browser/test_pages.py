@@ -8,11 +8,16 @@ from planner import plan_json
 from planner.core.plan import Plan
 from planner.rules import check
 from planner.services.plans.saving import create_plan
+from planner.services.projects.stages import enter_stage
 from planner.services.teams import teams
 from planner.web.grid.sections import PLAN_SECTIONS
 from tests.browser.conftest import barriers, sign_in, violations
-from tests.browser.walk import save
-from tests.support.builders import EXAMPLES
+from tests.browser.walk import press, save
+from tests.support.builders import EXAMPLES, example
+from tests.support.jobs import complete_steps, job_at
+from tests.support.orders import Order
+from tests.support.projects import reloaded
+from tests.web.proposal.test_quote import QUOTE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
@@ -94,8 +99,11 @@ def test_signed_in_pages_are_accessible_without_horizontal_scrolling(scripted, p
         "proposal/",
         "hardware/",
         "findings/",
+        "questions/",
         "forecast/",
         "documents/",
+        "access/",
+        "duplicate/?whom=other",
     ]
     pages = ["/plans/", "/plans/new/", "/teams/", f"/teams/{plan.team_id}/", start]
     pages += [start + each for each in (*steps, *ANALYSES, *ITEMS, "delete/", "duplicate/")]
@@ -113,12 +121,62 @@ def test_signed_in_pages_are_accessible_without_horizontal_scrolling(scripted, p
     assert {key: each for key, each in found.items() if each} == {}
 
 
+@pytest.mark.very_slow
+@pytest.mark.usefixtures("stub_proposal_pdf")
+@pytest.mark.parametrize("page", ["script"], indirect=True)
+def test_pages_of_a_job_with_a_risk_are_accessible_at_each_stage(page, team, alice):
+    row = job_at("design", team, alice)
+    order = Order(row, alice)
+    sign_in(page, alice.email, order.url("plan-proposal-send"))
+    expect(page.get_by_role("list", name="What to check")).to_contain_text("all VMs stop")
+    found = {"send": barriers(page)}
+
+    order.accept()
+    page.goto(order.url("plan-proposal"))
+    expect(page.locator("h1")).to_contain_text("accepted the proposal")
+    found["accepted"] = barriers(page)
+    page.goto(order.url("plan-findings"))
+    press(page, page.locator("a[href*='/findings/fix/']").first)
+    expect(page.locator("h1")).to_have_text("Review this fix")
+    found["fix"] = barriers(page)
+
+    running = job_at("design", team, alice)
+    complete_steps(running, alice, slice(1))
+    enter_stage(row=reloaded(running), stage="operation", by=alice)
+    page.goto(f"{running.get_absolute_url()}proposal/")
+    expect(page.locator("h1")).to_have_text("This cluster is in operation")
+    found["in operation"] = barriers(page)
+    press(page, page.get_by_role("link", name="Plan a change"))
+    expect(page.locator("h1")).to_have_text("What should change?")
+    found["change"] = barriers(page)
+
+    assert {name: each for name, each in found.items() if each} == {}
+
+
+@pytest.mark.very_slow
+@pytest.mark.parametrize("page", ["script"], indirect=True)
+def test_cost_comparison_and_import_of_a_quote_are_accessible(page, team, alice):
+    plan = replace(example("iscsi-2node-2025"), scenario="vmware_migration")
+    order = Order(create_plan(team=team, plan=plan, by=alice), alice)
+    sign_in(page, alice.email, order.url("plan-proposal-costs"))
+    expect(page.locator("[name=vmware_total]")).to_be_visible()
+    found = {"costs": barriers(page)}
+
+    page.goto(order.url("plan-proposal-quote"))
+    found["quote"] = barriers(page)
+    page.fill("[name=text]", QUOTE)
+    press(page, page.get_by_role("button", name="Review quote"))
+    expect(page.locator("#review")).to_contain_text("Secret server")
+    found["review"] = barriers(page)
+
+    assert {name: each for name, each in found.items() if each} == {}
+
+
 def test_saving_and_simulating_failure_are_announced_to_screen_readers_and_keep_focus(
     scripted, team, alice
 ):
     """Also check that the memory legend's swatches stay distinct in forced-colors mode."""
-    example = plan_json.loads((EXAMPLES / "iscsi-2node-2025.json").read_bytes())
-    plan = create_plan(team=team, plan=example, by=alice)
+    plan = create_plan(team=team, plan=example("iscsi-2node-2025"), by=alice)
     sign_in(scripted, "alice@example.org")
     scripted.emulate_media(forced_colors="active")
     scripted.goto(f"/plans/{plan.code}/requirements/")

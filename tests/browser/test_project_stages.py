@@ -140,7 +140,6 @@ def test_project_shows_correct_next_step_at_every_stage(scripted, phone, alice):
 
     navigate(page, "Proposal")
     hand.enter({"Day rate": "1,100"})
-    hand.press("Save")
     assert send(hand, worker.run_batch) == phone.url.partition("?")[0].partition("#")[0]
     phone.reload()
     expect(phone.get_by_text("Yes, after the move.")).to_be_visible()

@@ -9,7 +9,7 @@ from django.test import Client
 from planner.documents.pdf.process import Printer
 from planner.services import worker
 from planner.services.plans.saving import create_plan
-from tests.browser.conftest import sign_in, violations
+from tests.browser.conftest import barriers, sign_in
 from tests.browser.walk import press
 from tests.documents.proposal.reading import Html, plain, word_text
 from tests.documents.proposal.test_migration_tasks import moving
@@ -80,11 +80,11 @@ def test_edits_made_by_keyboard_reach_every_format(page, editor, row, alice):
     save(row, alice, with_more_memory)
     edit(editor, row)  # The larger servers need a price.
 
-    activate(page, page.get_by_role("link", name="Review and send"))
+    activate(page, page.get_by_role("link", name="Next: Send"))
     assert not page.get_by_role("button", name="Publish and get link").count()
-    activate(page, page.get_by_role("link", name="Review edits"))
+    activate(page, page.get_by_role("link", name="Review edits").last)
     activate(page, page.get_by_role("button", name="Keep my edit"))
-    activate(page, page.get_by_role("link", name="Review and send"))
+    activate(page, page.get_by_role("link", name="Next: Send"))
     activate(page, page.get_by_role("button", name="Publish and get link"))
     worker.run_batch()
     page.reload()
@@ -114,7 +114,7 @@ def test_selecting_a_passage_keeps_unsaved_input(scripted, row, alice):
 
     assert HOLIDAYS in page.input_value("#id_text")
     assert stored(row).reference == "Q-77"
-    assert violations(page) == []
+    assert barriers(page) == {}
 
 
 @pytest.mark.parametrize("page", ["no script"], indirect=True)
@@ -125,6 +125,6 @@ def test_selecting_a_passage_keeps_unsaved_input_without_javascript(page, row, a
     with page.context.expect_page() as opened:
         find_passage(page, HOLIDAYS).click()
     press(opened.value, opened.value.get_by_role("button", name="Leave this out"))
-    press(page, page.locator("#save-proposal"))
+    press(page, page.get_by_role("button", name="Save", exact=True))
 
     assert (stored(row).reference, len(stored(row).edits)) == ("Q-77", 1)

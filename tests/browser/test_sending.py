@@ -37,7 +37,6 @@ def test_proposal_can_be_sent_using_only_keyboard(page, team, alice):
     page.goto(reverse("plan", args=[row.code]))
 
     follow(page, "link", "Open proposal")
-    follow(page, "button", "Create proposal")
     enter(page, page.get_by_label("Currency", exact=True), "EUR")
     unpriced = page.get_by_role("row").filter(has_text="Not priced")
     # A row stops matching once the preview has its price, so the fields are looked up by name.

@@ -3,8 +3,9 @@
 from time import process_time
 
 import pytest
+from playwright.sync_api import expect
 
-from planner.models import ListPrice, Plan as PlanRow
+from planner.models import ListPrice, Offer, Plan as PlanRow
 from planner.rules import check
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import find_message, sign_in, violations
@@ -108,13 +109,15 @@ def test_805_row_export_becomes_proposal_within_eight_clicks(scripted, alice, te
     press("link", "Compare server prices", "11 servers can run all 763 VMs with one server down")
     press("button", "Create 11 nodes", "Servers")
     page.wait_for_url("**/servers/")
-    press("link", "Proposal", "Proposal", within=page.get_by_label("Plan", exact=True))
-    press("link", "Cost comparison", "Migrate or renew VMware", within=page.locator(".plan-pages"))
+    header, step_bar = page.get_by_label("Plan", exact=True), page.get_by_label("Proposal steps")
+    press("link", "Proposal", "What does it cost?", within=header)
+    press("link", "Cost comparison", "Migrate or renew VMware", within=step_bar)
     press("link", "Plan migration waves", "763 VMs will be migrated in")
-    press("link", "Proposal", "Proposal", within=page.get_by_label("Plan", exact=True))
-    press("button", "Create proposal", "Preview")
+    press("link", "Proposal", "What does it cost?", within=header)
+    press("link", "Text and terms", "What does the proposal say?", within=step_bar)
 
-    assert page.url.endswith("/proposal/")
+    expect(page.get_by_title("Proposal preview")).to_be_visible()
+    assert Offer.objects.count() == 1
     assert len(steps) <= MAX_CLICKS
     assert [step for step in steps if step[0] > MAX_SECONDS] == []
 

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 from planner.models import Comment, Plan as PlanRow, ShareLink, User
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import sign_in
-from tests.browser.walk import next_button, press
+from tests.browser.walk import next_button, open_link_form, press
 from tests.conftest import PASSWORD
 from tests.recommendation.designs import drawn_design
 
@@ -29,6 +29,7 @@ def open_page(page, route, *arguments):
 
 
 def fill_link_form(page):
+    open_link_form(page)
     page.fill("#new-link [name=label]", "The client")
 
 

@@ -11,7 +11,7 @@ from planner.models import User
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import sign_in
-from tests.browser.walk import fill, press
+from tests.browser.walk import fill, open_link_form, press
 from tests.conftest import PASSWORD
 from tests.support.builders import example
 
@@ -115,13 +115,14 @@ def share(page, stranger, row):
     """Create a share link, open it without an account, then revoke it and check that it fails."""
     links = reverse("plan-access-links", args=[row.code])
     page.goto(links)
+    open_link_form(page)
     page.fill("[name=label]", "Client")
     press(page, page.get_by_role("button", name="Create share link"))
     address = page.input_value("#share-link")
     stranger.goto(address)
     assert stranger.locator("h1").inner_text() == row.title
     page.goto(links)
-    page.get_by_text("Revoke Client").click()
+    page.get_by_text("Change the link Client").click()
     press(page, page.get_by_role("button", name="Revoke link Client"))
     stranger.goto(address)
     assert row.title not in stranger.content()

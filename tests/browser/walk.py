@@ -5,7 +5,6 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-SKIP_PREVIEW = ".offer-pages .skip-link"
 MAX_STOPS = 80  # Tab key presses per page
 
 # Filling all fields of an object in one call is faster. Each field still has to exist and be
@@ -56,13 +55,11 @@ def press(page, button):
 
 
 def tab_to(page, control):
-    """Move the focus to a control by keyboard, past the many links in a proposal's preview."""
-    has_preview = page.locator(SKIP_PREVIEW).count()
+    """Move the focus to a control by keyboard."""
     for _ in range(MAX_STOPS):
         if control.and_(page.locator(":focus")).count():
             return
-        can_skip = has_preview and page.locator(f"{SKIP_PREVIEW}:focus").count()
-        page.keyboard.press("Enter" if can_skip else "Tab")
+        page.keyboard.press("Tab")
     pytest.fail(f"The Tab key does not reach {control}")
 
 
@@ -87,6 +84,12 @@ def next_button(page):
 def download_button(page):
     """Return the last step's own button for the build plan, which the header repeats."""
     return page.get_by_role("main").get_by_role("button", name="Download build plan")
+
+
+def open_link_form(page):
+    """Expand the form on the Share page that creates a link, unless it is open."""
+    if not page.locator("#new-link > details[open]").count():
+        page.get_by_text("Create a link", exact=True).click()
 
 
 def go_to_step(page, title):
