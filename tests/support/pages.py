@@ -2,6 +2,8 @@
 
 from html.parser import HTMLParser
 
+from lxml import html
+
 from planner.web.grid.sections import BY_SLUG
 
 
@@ -117,6 +119,12 @@ def forms_of(response):
     parser = _Forms()
     parser.feed(response.content.decode())
     return parser.found
+
+
+def texts(response, xpath):
+    """Return the text of each matching element, with its whitespace collapsed as in a browser."""
+    elements = html.fromstring(response.text).xpath(xpath)
+    return [" ".join(element.text_content().split()) for element in elements]
 
 
 def tab_url(code, place):

@@ -125,8 +125,10 @@ def test_guest_is_warned_but_sees_no_other_option(sign_in, mallory, decided):
 
 
 def tab_titles(page):
-    """Return the titles of an area's pages or of a step's details."""
-    links = html.fromstring(page).xpath("//nav[@class='plan-pages' or @aria-label='Details']//a")
+    """Return the titles of an area's pages, a step's details or the proposal's required steps."""
+    tabs = "//nav[contains(@aria-label, ' pages') or @aria-label='Details']//a"
+    steps = "//nav[@aria-label='Proposal steps']//a[@id!='stop-costs']/b"
+    links = html.fromstring(page).xpath(f"{tabs}|{steps}")
     return [link.text_content().strip() for link in links]
 
 
@@ -135,7 +137,7 @@ def tab_titles(page):
     [
         ("history/", "comments/", "duplicate/"),
         ("requirements/", "requirements/recovery/", "cluster/operation/"),
-        ("proposal/", "proposal/terms/", "proposal/costs/"),
+        ("proposal/prices/", "proposal/terms/", "proposal/costs/"),
     ],
 )
 def test_tabs_are_the_same_on_every_page_of_a_section(web, decided, paths):

@@ -34,7 +34,10 @@ TABLE_PATHS = "(requirements|servers|networks|storage|cluster)/(?!.*remove|choic
 HEADER = "//header[@class='plan-header']"
 AREAS = "//nav[@aria-label='Plan']//a"
 SHARE = "//nav[@aria-label='Main']/a[.='Share']"
-SECOND_ROW = "//nav[@aria-label='Steps' or @class='plan-pages']//a"
+SECOND_ROW = (
+    "//nav[@aria-label='Steps' or @aria-label='Proposal steps' or contains(@aria-label, ' pages')]"
+    "//a"
+)
 DETAILS = "//nav[@aria-label='Details']//a"
 FRAME_LINKS = f"{HEADER}//a|{SECOND_ROW}|{DETAILS}"
 OPTIONS = "//*[@id='option-menu']//a"

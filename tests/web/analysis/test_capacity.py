@@ -21,7 +21,7 @@ from planner.services.team_policy import policy_digest, save_policy
 from planner.sizing import quick_start
 from planner.web.analysis.capacity_answer import capacity_answer
 from tests.support.builders import a_plan, example
-from tests.support.pages import tab_url
+from tests.support.pages import tab_url, texts
 
 pytestmark = pytest.mark.django_db
 
@@ -117,7 +117,10 @@ def test_former_what_if_url_leads_on_to_the_wizard(page_of):
 
 
 def test_plan_without_nodes_offers_to_add_them(page_of):
-    assert "Capacity is calculated once the plan has nodes." in page_of(a_plan()).text
+    page = page_of(a_plan())
+
+    assert texts(page, "//h1") == ["Capacity is calculated once the plan has nodes"]
+    assert "Add nodes" in texts(page, "//main//a")
 
 
 def test_storage_is_measured_against_the_available_space_like_memory_and_cpu():
@@ -129,7 +132,7 @@ def test_storage_is_measured_against_the_available_space_like_memory_and_cpu():
     assert storage.available in {space.room_gib for space in volume_spaces(full)}
     assert storage.today > storage.available
     assert storage.is_short_today
-    assert "99% should stay free" in storage.remark
+    assert re.search(r"99% of the volume's .+ is still free", storage.remark)
 
 
 def test_memory_calculation_uses_one_breakdown_and_the_failed_node_of_the_diagram():
@@ -149,7 +152,7 @@ def test_forecast_cells_have_labels_so_that_a_phone_can_stack_them(page_of):
 
     page = page_of(replace(plan, capacity=replace(plan.capacity, growth_percent_per_year=10)))
 
-    assert '<td data-label="Time until full"' in page.text.partition("<details")[0]
+    assert texts(page, "//*[@id='growth']//td[@data-label='Time until full']")
 
 
 def test_memory_chart_and_diagram_respect_the_teams_vcpu_limit(web, team, alice):

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.analysis.failures import failure_matrix, parse_components, simulate_failure
+from planner.rules import check
 from planner.schema import Quorum, Witness
 from planner.web.analysis.failure_outcome import intact_outcome
 from planner.web.analysis.failure_summary import explanation, figures, headline, intact_summary
@@ -18,7 +19,7 @@ def cluster(*vms, nodes=3):
 
 
 def intact_headline(plan):
-    return intact_summary(plan, simulate_failure(plan, ()), failure_matrix(plan))[0]
+    return intact_summary(plan, simulate_failure(plan, ()), failure_matrix(plan), check(plan))[0]
 
 
 def summary(plan, parts):
@@ -116,14 +117,14 @@ def test_intact_summary_states_the_worst_single_failure(memory_gib, title):
 def test_color_of_intact_summary_follows_the_worst_single_failure(nodes, memory_gib, sign):
     plan = cluster(a_vm("WEB", count=3, memory_gib=memory_gib), nodes=nodes)
 
-    assert intact_outcome(plan, failure_matrix(plan))["sign"] == sign
+    assert intact_outcome(plan, failure_matrix(plan), check(plan))["sign"] == sign
 
 
 def test_intact_cluster_names_the_value_that_an_unknown_failure_depends_on():
     plan = example("iscsi-6node-2022")
     plan = replace(plan, nodes=tuple(replace(each, rack=None) for each in plan.nodes))
 
-    outcome = intact_outcome(plan, failure_matrix(plan))
+    outcome = intact_outcome(plan, failure_matrix(plan), check(plan))
 
     assert ("nodes/CHV-N01", "rack") in outcome["missing"]
     assert outcome["figures"][-1] == ("Achieved", "quorum")

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 from django.urls import reverse
+from lxml.html import fromstring
 
 from planner.analysis.failures import components_of
 from planner.analysis.failures.components import KINDS
@@ -21,6 +22,7 @@ from tests.support.builders import (
     an_interface,
     example,
 )
+from tests.support.pages import texts
 
 pytestmark = pytest.mark.django_db
 
@@ -106,14 +108,16 @@ def test_failures_without_impact_are_listed_only_on_request(show):
 def test_table_beside_drawing_lists_every_single_failure_worst_first(show):
     page = show(example("iscsi-2node-2025"))
 
-    rows = re.findall(r'<th scope="row">([^<]+)</th>.*?href="\?([^"]+)">Simulate', page.text)
+    links = "//ul[@class='failure-list']//a"
+    labels = [label.removeprefix("Simulate ") for label in texts(page, f"{links}/span[1]")]
+    rows = list(zip(labels, fromstring(page.text).xpath(f"{links}/@href"), strict=True))
 
     assert rows[:3] == [
-        ("Array PST01", "lose=array:PST01"),
-        ("Rack R1", "lose=rack:R1"),
-        ("HV01 or HV02", "lose=node:HV01"),
+        ("Array PST01", "?lose=array:PST01"),
+        ("Rack R1", "?lose=rack:R1"),
+        ("HV01 or HV02", "?lose=node:HV01"),
     ]
-    assert rows[-1] == ("The witness", "lose=witness")
+    assert rows[-1] == ("The witness", "?lose=witness")
 
 
 def test_selecting_switch_in_drawing_shows_effect_of_its_failure_on_vms_and_quorum(show):
@@ -123,7 +127,7 @@ def test_selecting_switch_in_drawing_shows_effect_of_its_failure_on_vms_and_quor
 
     assert "SW-LAN-A has failed. No VM is affected." in page.text
     assert plan.nodes[-1].name in page.context["outcome"]["answer"]
-    assert "<dt>VMs keep running</dt><dd>60</dd>" in page.text
+    assert texts(page, "//dt[.='VMs keep running']/following-sibling::dd") == ["60"]
     assert (
         facts(page)["Quorum"][0]
         == "7 of 7 votes are available (4 required), so the cluster keeps running."
@@ -247,7 +251,7 @@ def test_quorum_simulator_and_drain_query_parameters_select_components_and_failu
 
 
 def test_plan_without_nodes_shows_empty_state(show):
-    assert "no nodes yet" in show(a_plan()).text
+    assert texts(show(a_plan()), "//h1") == ["There are no nodes to fail yet"]
 
 
 def test_missing_witness_shows_link_to_set_witness(show):

@@ -18,6 +18,7 @@ from planner.web.findings.fix_buttons import fix_buttons_for
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.question_list import form_topics
 from tests.support.builders import a_nic, a_node, a_plan, example
+from tests.support.pages import form_data, forms_of, texts
 
 pytestmark = pytest.mark.django_db
 
@@ -41,7 +42,8 @@ def findings_of(row):
 
 def shown(answer):
     """Return every finding that the page lists."""
-    folds = [fold for each in answer.context["problems"] for fold in each.folds]
+    entries = [*answer.context["entries"], *answer.context["accepted"]]
+    folds = [fold for each in entries for fold in each.folds]
     return [each.finding for fold in folds for each in fold.findings]
 
 
@@ -119,7 +121,7 @@ def test_fix_for_an_open_question_is_previewed_and_stays_selected(web, stored):
 
     assert reverse("rule", args=[topic.rules[0].id]) in question.text
     assert preview.context["result"].done
-    assert f'value="{token}" checked' in preview.text
+    assert form_data(preview, "fixes")["fix"] == [token]
 
 
 def accept(web, row, fold, subjects, **values):
@@ -187,11 +189,13 @@ def test_accepting_finding_redirects_back_to_filtered_list(web, stored):
     row = stored()
     fold = a_fold(row, "risk", 1)
     page = url("plan-findings", row, "?level=risk")
+    forms = forms_of(web.get(page))
+    (back,) = next(data["back"] for _, action, data, _ in forms if action.endswith("/accept/"))
 
-    answer = accept(web, row, fold, fold.first.finding.subject, back=page)
+    answer = accept(web, row, fold, fold.first.finding.subject, back=back)
 
-    assert f'name="back" value="{page}"' in web.get(page).content.decode()
-    assert answer.url == page
+    assert back.partition("#")[0] == page
+    assert answer.url == back
 
 
 @pytest.mark.parametrize("back", ["https://example.com/", "//example.com/", "/plans/", "x", ""])
@@ -225,11 +229,10 @@ def test_viewer_cannot_accept_findings(stored, bob, sign_in):
     assert accept(web, row, fold, fold.first.finding.subject).status_code == 404
 
 
-def test_page_opens_with_the_verdict_and_figures_that_match_the_filter(stored, sign_in, alice):
+def test_page_opens_with_the_verdict_and_a_count_that_matches_the_list(stored, sign_in, alice):
     page = sign_in(alice).get(url("plan-findings", stored()))
 
-    (findings, _), _ = page.context["figures"]
-    counts = dict(page.context["levels"])
-    assert findings == sum(counts.values()) > 0
+    blockers = texts(page, "//ul[@aria-label='Findings']/li[@data-level='blocker']")
+    assert texts(page, "//h1") == [f"{len(blockers)} blockers prevent the build"]
     assert page.text.count('class="badge-verdict"') == 1
-    assert page.text.index("cannot be built as planned") < page.text.index('id="findings"')
+    assert page.text.index('class="badge-verdict"') < page.text.index('class="entries"')

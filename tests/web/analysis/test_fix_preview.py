@@ -2,6 +2,7 @@
 
 import re
 from html import unescape
+from urllib.parse import quote
 
 import pytest
 from django.urls import reverse
@@ -131,17 +132,18 @@ def test_fix_keeps_concurrent_change_to_other_field(web, row, bob, faulty):
     assert (now(row).host.power_plan, now(row).host.time_zone) == ("high_performance", "UTC")
 
 
-def test_fix_preview_checks_only_checkbox_of_fix_named_in_url(web, row):
-    page = text(web.get(url(row), {"fix": POWER}))
+def test_fix_preview_selects_only_the_fix_named_in_url(web, row):
+    page = web.get(url(row), {"fix": POWER})
 
-    assert f'name="fix" value="{POWER}" checked>' in page
-    assert f'name="fix" value="{DNS}">' in page
+    assert form_data(page, "fixes")["fix"] == [POWER]
+    assert f"?fix={quote(DNS)}" in text(web.get(url(row)))
 
 
 def test_htmx_request_returns_only_fix_preview_fragment(web, row):
     answer = web.get(url(row), {"fix": POWER}, headers={"HX-Request": "true"})
 
-    assert "<h1" not in text(answer)
+    assert "<html" not in text(answer)
+    assert 'id="fix-preview"' not in text(answer)
     assert changes(answer) == [("Power plan", "Balanced", "High performance", ("Host settings",))]
 
 
@@ -174,6 +176,7 @@ def test_viewer_cannot_select_preview_or_apply_fixes(sign_in, row, team, mallory
 
     assert "Balanced power plan" in page
     assert 'name="fix"' not in page
+    assert "?fix=" not in page
     assert 'id="apply"' not in page
     assert web.post(f"{url(row)}?fix={POWER}", {"version": "1"}).status_code == 404
     assert now(row).host.power_plan == "balanced"

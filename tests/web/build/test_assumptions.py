@@ -52,7 +52,7 @@ def test_suggestions_are_collapsed_uncounted_and_kept_one_at_a_time(web, row):
 
     groups = {title: len(topics) for title, topics in page.response.context["groups"].items()}
     assert groups == {"The client's environment": 1, "Hardware and licenses": 2, "Design": 1}
-    assert page.texts("//h1") == ["No open questions"]
+    assert page.texts("//h1") == ["No questions are open"]
     assert page.texts("//details[not(@open)][form/@id='assumptions']/summary") == ["Suggestions"]
     assert page.tree.xpath("//button[@name='confirm']/text()") == ["Keep"] * 4
 

@@ -19,7 +19,7 @@ from planner.services.plans.today import plan_change
 from planner.services.proposal_links import ensure_client_link
 from planner.sizing import quick_start
 from tests.support.projects import a_running_project, accept, current_status, release, reloaded
-from tests.web.wizard.pages import browser_of, press, visit
+from tests.web.wizard.pages import browser_of, plan_empty_change, press, visit
 
 pytestmark = pytest.mark.django_db
 
@@ -146,7 +146,7 @@ def test_closed_project_shows_no_warnings_about_dates(web, team, alice):
     routes = (
         "plan-wizard-migration",
         "plan-move",
-        "plan-proposal-edit-prices",
+        "plan-proposal-edit-dates",
         "plan-proposal-send",
     )
 
@@ -179,7 +179,7 @@ def test_closed_cluster_in_operation_still_offers_a_change(web, row, sent, alice
     accept(sent, alice, "A")
     Project.objects.update(in_operation_at=timezone.now())
 
-    option = press(close(web, row), "Plan a change").row
+    option = plan_empty_change(close(web, row)).row
 
     assert current_status(option).closed_at is None
     assert current_offer(option) is None

@@ -54,7 +54,7 @@ def test_verdict_names_validation_and_any_open_certification(answers):
 
 @pytest.mark.parametrize(
     ("route", "xpath"),
-    [("plan", "//*[@class='checks']/li"), ("plan-findings", "//article[@data-level='risk']")],
+    [("plan", "//*[@class='checks']/li"), ("plan-findings", "//li[@data-level='risk']")],
 )
 def test_page_shows_each_problem_with_its_remedy_in_view(web, team, alice, route, xpath):
     plan = client_design(1)
@@ -66,7 +66,9 @@ def test_page_shows_each_problem_with_its_remedy_in_view(web, team, alice, route
     for item, problem in zip(items, problems(plan, report)[:3], strict=True):
         visible = "".join(item.xpath(".//text()[not(ancestor::details)]"))
         assert problem.title in visible
-        assert problem.remedy in visible
+        assert problem.remedy in item.text_content()
+        # A fix that can be applied takes the place of the general remedy.
+        assert problem.remedy in visible or "Fix …" in visible or "also resolves this" in visible
 
 
 def test_each_question_of_the_default_plan_has_its_own_sentence():

@@ -25,7 +25,7 @@ from planner.services.releases import release_plan, withdraw_release
 from planner.services.validation import store_validation_report
 from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 from tests.support.builders import example
-from tests.support.pages import form_data
+from tests.support.pages import form_data, texts
 from tests.support.projects import current_status
 from tests.web.proposal.test_proposal import price_names
 
@@ -144,9 +144,9 @@ def test_project_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_o
     client.post(f"/s/{token}/", {"reply": "accepted", "is_order": "on", **KAREN})
     to_order = ("Action required", "Accepted", "Answer the open questions, then order the hardware")
     assert state(web, row) == to_order
-    assert to_order[2] in web.get(url, follow=True).text
-    findings = web.get(reverse("plan-findings", args=[row.code]))
-    assert "questions for the order are due now" in findings.text
+    assert re.search(r"Answer \d+ open questions before ordering", web.get(url, follow=True).text)
+    (heading,) = texts(web.get(reverse("plan-questions", args=[row.code])), "//h1")
+    assert heading.endswith("questions to answer before the order")
     page = web.get(reverse("plan", args=[row.code]))
     assert "Karen Alder (CFO) accepted proposal version 1" in page.text
     dates = released_calendar(row)

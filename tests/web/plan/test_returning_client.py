@@ -26,7 +26,7 @@ from tests.change_plan.own_work import with_work
 from tests.support.kept_hosts import one_kept_host
 from tests.support.projects import a_project, accept, current_status, release, reloaded, save
 from tests.support.purchases import ordered
-from tests.web.wizard.pages import Page, browser_of, open_step, press, visit
+from tests.web.wizard.pages import browser_of, open_step, plan_empty_change, press, visit
 
 pytestmark = pytest.mark.django_db
 
@@ -134,7 +134,7 @@ def test_correction_saves_in_the_built_plan_and_starts_no_project(web, built):
 
 
 def test_plan_a_change_starts_from_confirmed_hardware(web, built):
-    option = press(overview(web, built), "Plan a change").row
+    option = plan_empty_change(overview(web, built)).row
 
     today = option.project.first_plan
     assert (today.is_today, today.client_name, option.letter) == (True, "Elm Clinic", "A")
@@ -147,7 +147,7 @@ def test_plan_a_change_starts_from_confirmed_hardware(web, built):
 def test_cluster_that_is_not_in_operation_offers_no_change(web, built):
     Project.objects.update(in_operation_at=None)
 
-    web.post(reverse("plan-change", args=[built.code]))
+    web.post(reverse("plan-change", args=[built.code]), {"choices": "yes", "planned": "other"})
 
     assert "Plan a change" not in overview(web, built).text
     assert "Plan as a change" not in add_node(web, built).text
@@ -155,7 +155,7 @@ def test_cluster_that_is_not_in_operation_offers_no_change(web, built):
 
 
 def test_projects_link_to_each_other_and_tables_say_where_corrections_belong(web, built):
-    today = press(overview(web, built), "Plan a change").row.project.first_plan
+    today = plan_empty_change(overview(web, built)).row.project.first_plan
 
     for path in ("", "servers/", "wizard/nodes/"):
         page = visit(web, built.get_absolute_url() + path)
@@ -167,11 +167,11 @@ def test_second_change_starts_from_the_result_of_the_first(web, alice, built):
     first = add_node(web, built).submit("Plan as a change").row
     today = become_today(row=first, version=first.version, by=alice)
 
-    second = press(overview(web, today), "Plan a change").row
+    second = plan_empty_change(overview(web, today)).row
     assert len(second.document.baseline.nodes) == 3
     add_node(web, second).submit()
     become_today(row=reloaded(second), version=reloaded(second).version, by=alice)
-    third = Page(web, web.post(reverse("plan-change", args=[built.code]), follow=True)).row
+    third = plan_empty_change(overview(web, built)).row
 
     assert len(third.document.baseline.nodes) == 4
     assert len({row.project_id for row in (built, first, second, third)}) == 4
@@ -196,7 +196,8 @@ def test_edit_that_cannot_be_carried_over_whole_offers_an_empty_change(web, buil
     review = open_step(web, built, "nodes").submit(server_1_count="3", **typed)
 
     assert buttons(review) == ["Plan a change", "Correct the built plan"]
-    assert review.form.xpath(".//@formaction") == [reverse("plan-change", args=[built.code])]
+    links = review.form.xpath(".//a[.='Plan a change']/@href")
+    assert links == [reverse("plan-change", args=[built.code])]
 
 
 def test_change_that_is_under_way_leads_to_today_instead_of_operation(web, alice, built):
@@ -218,7 +219,7 @@ def test_lost_change_stays_closed_when_the_client_returns_again(web, built, star
     assert "Plan a change" not in overview(web, built).text
     press(overview(web, lost), "Close project")
 
-    option = press(overview(web, built if starts_from == "built" else lost), "Plan a change").row
+    option = plan_empty_change(overview(web, built if starts_from == "built" else lost)).row
 
     assert (option.letter, len(option.document.nodes)) == ("A", 2)
     assert option.project_id != lost.project_id
@@ -226,7 +227,7 @@ def test_lost_change_stays_closed_when_the_client_returns_again(web, built, star
 
 
 def test_list_marks_the_project_that_a_later_one_continues(web, built):
-    press(overview(web, built), "Plan a change")
+    plan_empty_change(overview(web, built))
 
     steps = visit(web, reverse("plans")).texts("//*[@class='line-step']")
 
@@ -234,7 +235,7 @@ def test_list_marks_the_project_that_a_later_one_continues(web, built):
 
 
 def test_renamed_client_keeps_the_link_but_another_client_loses_it(web, alice, built):
-    press(overview(web, built), "Plan a change")
+    plan_empty_change(overview(web, built))
 
     for name, choice, is_linked in (
         ("Elm Health", ClientChange.RENAME, True),
@@ -250,10 +251,10 @@ def test_renamed_client_keeps_the_link_but_another_client_loses_it(web, alice, b
 
 
 def test_deleted_later_project_is_replaced(web, alice, built):
-    first = press(overview(web, built), "Plan a change").row
+    first = plan_empty_change(overview(web, built)).row
     move_to_recycle_bin(row=first.project.first_plan, by=alice)
 
-    second = press(overview(web, built), "Plan a change").row
+    second = plan_empty_change(overview(web, built)).row
 
     assert second.project_id != first.project_id
 
@@ -261,7 +262,7 @@ def test_deleted_later_project_is_replaced(web, alice, built):
 def test_guest_can_start_no_change_and_learns_nothing_about_the_later_project(web, built, mallory):
     Guest.objects.create(plan=built, user=mallory, role="editor")
     guest = browser_of(mallory)
-    today = press(overview(web, built), "Plan a change").row.project.first_plan
+    today = plan_empty_change(overview(web, built)).row.project.first_plan
 
     pages = [visit(guest, built.get_absolute_url() + path) for path in ("", "history/", "servers/")]
     review = add_node(guest, built)
@@ -275,7 +276,7 @@ def test_guest_can_start_no_change_and_learns_nothing_about_the_later_project(we
 
 
 def test_erasing_the_client_covers_both_projects(web, team, alice, built):
-    press(overview(web, built), "Plan a change")
+    plan_empty_change(overview(web, built))
 
     assert erase_client(team=team, client=client_named("Elm Clinic"), by=alice) == 2
     assert not PlanRow.objects.exists()
@@ -301,7 +302,7 @@ def test_change_keeps_the_clients_terms_holidays_and_window(web, team, alice):
     create_first_offer(row=other, by=alice)
     revise(other, alice, currency="EUR", vat_percent=19, day_rate_cents=90_000)
 
-    option = press(overview(web, built), "Plan a change").row
+    option = plan_empty_change(overview(web, built)).row
     offer = read_offer(create_first_offer(row=option.proposal_plan, by=alice))
 
     assert {name: getattr(offer, name) for name in terms} == terms

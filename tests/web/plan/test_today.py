@@ -186,7 +186,7 @@ def test_fix_for_today_is_planned_as_option(web, team, alice):
     (today,) = a_running_project(team, alice)
     today = save(today, alice, lambda plan: with_value(plan, "host/power_plan", "balanced"))
     address = f"{url('plan-findings', today)}?fix=high-performance:host.balanced-power-plan"
-    assert "Plan as a new option" in web.get(address).text
+    assert "Plan as a change" in web.get(address).text
 
     web.post(address, {"version": today.version, "as_change": ""})
 

@@ -24,7 +24,7 @@ from planner.services.releases import release_plan
 from planner.sizing import quick_start
 from tests.support.builders import example
 from tests.support.kept_hosts import HOST, one_kept_host
-from tests.support.pages import tab_url
+from tests.support.pages import tab_url, texts
 from tests.web.wizard.pages import visit
 
 pytestmark = pytest.mark.django_db
@@ -108,8 +108,8 @@ def test_rule_that_reports_several_locations_counts_once_everywhere(
     main(["check", str(tmp_path / "plan.json")])
 
     assert check(plan).counts["unsupported"] == 2
-    assert "1 finding makes it unsupported" in findings.text
-    assert ("unsupported", 1) in findings.context["levels"]
+    assert texts(findings, "//h1") == ["1 problem makes the design unsupported"]
+    assert len(texts(findings, "//li[@data-level='unsupported']")) == 1
     assert ("unsupported", 1) in web.get(tab_url(row.code, "nodes")).context["counts"]
     assert "(1 unsupported" in capsys.readouterr().out
 

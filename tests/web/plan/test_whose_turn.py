@@ -161,7 +161,7 @@ def test_send_warns_only_about_a_contact_who_has_left_the_team(web, row, alice, 
 
     def warnings():
         page = visit(web, reverse("plan-proposal-send", args=[row.code]))
-        return page.texts("//*[contains(@class, 'alert')][.//a[.='Edit contacts']]")
+        return page.texts("//ul[@aria-label='What to check']/li/span[a[.='Edit contacts']]")
 
     assert warnings() == []
     remove_member(membership=row.team.memberships.get(user=bob), by=alice)

@@ -75,7 +75,7 @@ def folded(page):
     return set(page.tree.xpath("//details[not(@open)]//*[self::input or self::select]/@name"))
 
 
-def test_share_starts_with_everybody_who_has_access_now(web, row, alice, bob, mallory):
+def test_share_shows_everybody_who_has_access_now(web, row, alice, bob, mallory):
     Guest.objects.create(plan=row, user=mallory, role="viewer")
     sharing.create_link(row=row, by=alice, label="Jane", days=3)
     revoked, _ = sharing.create_link(row=row, by=alice, label="Hank", days=3)
@@ -83,14 +83,14 @@ def test_share_starts_with_everybody_who_has_access_now(web, row, alice, bob, ma
 
     page = visit(web, reverse("plan-access", args=[row.code]))
 
-    first_card = "(//*[@class='form-card'])[1]"
-    names = page.texts(
-        f"{first_card}//*[self::th[@scope='row'] or self::b][not(ancestor::details)]"
-    )
+    names = page.texts("//*[@id='links']//b[not(ancestor::details)]")
     assert sorted(names) == ["Alice", "Bob", "Jane", "Mallory"]
-    assert page.texts("//details//th[@scope='row']") == ["Hank"]
-    assert folded(page) >= {"shown", "days", "password", "email"}
-    assert folded(page).isdisjoint({"label", "shows"})
+    assert page.texts("//*[@id='links']//details//b") == ["Hank"]
+    assert folded(page) >= {"label", "shows", "shown", "days", "password"}
+    assert "email" not in folded(page)
+    more_options = page.tree.xpath("//*[@id='new-link']//details//details//@name")
+    assert set(more_options) >= {"shown", "days", "password"}
+    assert set(more_options).isdisjoint({"label", "shows"})
 
 
 def test_share_opens_the_sections_that_have_errors_or_a_preselected_version(web, row):

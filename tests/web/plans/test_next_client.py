@@ -178,11 +178,12 @@ def test_template_of_an_earlier_release_keeps_its_values_and_gains_suggestions(w
     assert all(interface.address for node in plan.nodes for interface in node.interfaces)
 
 
-def test_copy_and_template_are_beside_each_other_under_more(web, standard):
+def test_copy_and_template_are_beside_each_other_under_copy(web, standard):
     overview = visit(web, standard.get_absolute_url())
 
-    assert "Copy for another client Save as template" in " ".join(
-        overview.texts("//*[@id='more-actions']/li")
-    )
-    page = overview.follow("Save as template")
+    purposes = overview.follow("Copy")
+
+    links = purposes.texts("//nav[@aria-label='Purpose of the copy']//a")
+    assert links[1:] == ["Another client", "A template"]
+    page = purposes.follow("A template")
     assert page.tree.xpath("//select[@name='what']")[0].value == "plan"

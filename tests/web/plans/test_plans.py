@@ -299,13 +299,17 @@ def test_every_finding_links_to_existing_field_anchor(web, stored, name):
             assert not anchor or f'id="{anchor}"' in pages[page], (each.finding.subject, each.url)
 
 
+def entries_of(findings_page):
+    return [*findings_page.context["entries"], *findings_page.context["accepted"]]
+
+
 @pytest.mark.parametrize("name", NAMES)
 def test_findings_page_shows_every_finding(web, stored, name):
     row = stored(name)
 
     answer = web.get(url("plan-findings", row))
 
-    folds = [fold for each in answer.context["problems"] for fold in each.folds]
+    folds = [fold for each in entries_of(answer) for fold in each.folds]
     findings = [each.finding for fold in folds for each in fold.findings]
     shown = [(str(each.level), each.rule.id, each.subject) for each in findings]
     found = [each for each in rules.check(snapshot(row)).findings if not each.missing]
@@ -501,7 +505,7 @@ def test_findings_page_shows_at_most_100_findings_per_rule(web, team, alice, cou
 
     answer = web.get(url("plan-findings", row))
 
-    folds = (fold for each in answer.context["problems"] for fold in each.folds)
+    folds = (fold for each in entries_of(answer) for fold in each.folds)
     (fold,) = [each for each in folds if each.rule.id == "identity.name-too-long"]
     assert ("and 1 more location" in text(answer)) == (count > shown)
     assert sum(f'id="f-{each.key}"' in text(answer) for each in fold.findings) == shown

@@ -183,6 +183,15 @@ def press(page, text):
     return Page(page.client, page.client.post(form.action or page.url, data, follow=True))
 
 
+def plan_empty_change(page):
+    """Follow "Plan a change", choose to design it freely, and return the next page."""
+    choices = page.follow("Plan a change")
+    (button,) = choices.tree.xpath("//button[@form='own-design']")
+    form = choices.tree.get_element_by_id("own-design")
+    data = {**dict(form.form_values()), button.get("name"): button.get("value")}
+    return Page(page.client, page.client.post(form.action, data, follow=True))
+
+
 def browser_of(user):
     """Return a client with its own session, for a second person."""
     client = Client()

@@ -142,8 +142,10 @@ def test_find_fixes_without_a_fix_leads_to_the_value(web, store):
     plan = quick_start({"rooms": 2, "storage": "S2D"})
     row = store(with_value(plan, "site_links/*/round_trip_ms", 80))
 
-    page = visit(web, reverse("plan-findings", args=[row.code])).follow("Find fixes")
+    findings = visit(web, reverse("plan-findings", args=[row.code]))
+    page = visit(web, reverse("plan-changes", args=[row.code]))
 
+    assert "80" in findings.follow("Edit").tree.xpath("//input/@value")
     assert "We have no change to recommend for the following problem" in page.text
     title, *_ = page.texts("//*[@id='unsolved']//li/a")
     assert "80" in page.follow(title).tree.xpath("//input/@value")

@@ -20,6 +20,7 @@ from planner.web.wizard import price_change
 from tests.documents.change_steps.changes import sound
 from tests.documents.test_beside_cluster import with_unassigned_space
 from tests.support.builders import example
+from tests.support.jobs import open_page, three_nic_plan
 from tests.support.kept_hosts import standalone_hosts
 from tests.support.projects import a_project, accept, release
 from tests.support.stored import now
@@ -139,7 +140,7 @@ def test_change_without_effect_on_hardware_design_or_risks_needs_no_review(web, 
     assert page.step == step_after("addresses")
 
 
-def test_price_comes_from_price_list_and_is_hidden_from_guests(web, edited, team, mallory):
+def test_price_comes_from_price_list_and_is_hidden_from_guests(web, edited, store, team, mallory):
     piece = next(each for each in pieces(now(edited)) if each.kind == "server")
     size = {"cores": piece.cores, "memory_gib": piece.memory_gib, "currency": "EUR"}
     team.prices.create(position=0, kind="server", name="R660", cents=1_000_000, **size)
@@ -154,6 +155,17 @@ def test_price_comes_from_price_list_and_is_hidden_from_guests(web, edited, team
     assert headline(theirs) == "4 nodes instead of 3: no new risks."
     assert "EUR" not in theirs.text
     assert "Price" not in theirs.text
+
+    at_risk = store(three_nic_plan())
+    Guest.objects.create(plan=at_risk, user=mallory, role="editor")
+    ours, theirs = (
+        open_page(each, "plan-findings", at_risk).follow("Fix")
+        for each in (web, browser_of(mallory))
+    )
+
+    assert ours.texts("//h1") == theirs.texts("//h1") == ["Review this fix"]
+    assert "Price" in ours.text
+    assert not any(word in theirs.text for word in ("EUR", "Price", "price"))
 
 
 def test_zero_price_does_not_apply_to_additional_servers(web, row, alice):

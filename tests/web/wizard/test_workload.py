@@ -175,7 +175,8 @@ def test_totals_must_be_complete_and_give_each_vm_a_size(page, wrong):
 def test_proposal_does_not_list_the_names_that_totals_generate(web, page, row):
     page.apply(**TOTALS)
 
-    proposal = web.post(f"/plans/{row.code}/proposal/", follow=True).context["pages"]
+    web.post(f"/plans/{row.code}/proposal/")
+    proposal = web.get(f"/plans/{row.code}/proposal/text/").context["pages"]
 
     assert "37" in proposal
     assert [name for name in names(row) if name in proposal] == []
