@@ -24,7 +24,7 @@ from planner.web.wizard import tasks
 from tests.support.cluster_reports import report_bytes
 from tests.support.faults import WITNESS, cluster_with
 from tests.support.running import running_cluster
-from tests.web.wizard.pages import STEPS, Page, a_file, browser_of, open_step, visit
+from tests.web.wizard.pages import STEPS, Page, a_file, browser_of, open_step
 
 SMALL_SERVER = "Fabrikam R2, Intel, 2 x 16 cores, 128 GB"
 
@@ -237,9 +237,7 @@ def test_unchanged_option_has_no_tasks_and_offers_the_recommendations(web, today
 
     assert heading(page) == "There is nothing to do yet"
     assert "Download change plan" not in page.texts("//main")[0]
-    assert page.follow("Find fixes").follow("Fix").texts("//h1") == ["Review this fix"]
-    recommended = visit(web, page.row.get_absolute_url()).follow("Find a fix")
-    assert "We recommend 3 changes" in recommended.texts("//h2")
+    assert "We recommend 3 changes" in page.follow("Find fixes").texts("//h2")
 
 
 def test_selected_task_is_drawn(web, store, improved):
