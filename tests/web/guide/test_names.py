@@ -40,7 +40,6 @@ MEANT = {
     "Apply fixes": "templates/analysis/",
     "Clients": "planner/web/teams/menu.py",
     "Create plan": "templates/plans/from_cluster.html",
-    "Duplicate": "templates/plan/",
     "Erase all data": "templates/teams/client.html",
     "Exclude": "templates/proposal/",
     "Import VMs": "templates/requirements/requirements.html",
