@@ -21,6 +21,7 @@ OLD_FIELDS = {
     "User": {"comment_emails": "comment_letters"},
 }
 ADDED_LATER = {
+    ("ClientReply", "confirmed_values"),
     ("ClientReply", "optional_items"),
     ("ClientReply", "purchase_order"),
     ("Export", "typed_fault"),

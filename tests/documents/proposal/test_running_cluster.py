@@ -130,7 +130,7 @@ def test_partial_repair_names_the_faults_that_remain():
     chapters = sections(add_node(today()))
 
     effects, findings = first_table(chapters[""]), first_table(chapters["Proposed changes"])
-    assert "all VMs can still stop if a switch fails" in text_of(*chapters[""])
+    assert "If a network switch fails, all VMs stop." in text_of(*chapters[""])
     assert effects["A card or cable fails"][2] == "Affected VMs restart."
     assert findings["If LAN-A fails, the cluster stops"] == ["Remains"]
     assert findings["Not enough memory after a node failure"] == ["Resolved"]
