@@ -280,9 +280,11 @@ def test_plan_a_change_opens_the_change_that_exists(web, team, alice, data):
     assert option.project.plans.count() == 2
 
 
-def test_option_that_was_not_built_never_goes_into_operation(web, team, alice):
+@pytest.mark.parametrize("desk_checks", [0, 1])
+def test_option_that_was_not_built_never_goes_into_operation(web, team, alice, desk_checks):
     unbuilt = job_at("design", team, alice)
     built = add_option(row=unbuilt, by=alice)
+    complete_steps(unbuilt, alice, slice(desk_checks))
     complete_steps(built, alice)
     overview = open_page(web, "plan", unbuilt)
     assert overview.follow("View build steps").row == built
@@ -297,6 +299,19 @@ def test_option_that_was_not_built_never_goes_into_operation(web, team, alice):
     assert open_page(web, "plan", unbuilt).follow("Open option B").row == built
     change = open_page(web, "plan-proposal", unbuilt).follow("Plan a change")
     assert (change.row, change.texts("//h1")) == (built, ["What should change?"])
+
+
+def test_next_change_starts_from_the_option_that_became_today(web, team, alice):
+    edits = (with_node("HD-HV1", memory_gib=size) for size in (768, 1024))
+    today, chosen, other = a_running_project(team, alice, *edits)
+    complete_steps(other, alice, slice(1))
+
+    become_today(row=chosen, version=chosen.version, by=alice)
+
+    assert "Plan a change" in open_page(web, "plan", chosen).texts("//main//a")
+    for row in (today, chosen, other):
+        change = open_page(web, "plan-proposal", row).follow("Plan a change")
+        assert (change.row, change.texts("//h1")) == (today, ["What should change?"])
 
 
 def test_desk_check_leaves_the_way_to_send_a_draft(web, team, alice):
