@@ -4,8 +4,9 @@ from dataclasses import replace
 
 import pytest
 from django.urls import reverse
+from django.utils import timezone
 
-from planner.models import Offer as StoredOffer
+from planner.models import Offer as StoredOffer, Plan as PlanRow
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.plans.today import become_today
@@ -16,7 +17,7 @@ from tests.support.jobs import complete_steps, job_at, open_page
 from tests.support.offers import offer_for
 from tests.support.orders import Order
 from tests.support.pages import form_data
-from tests.support.projects import a_running_project, current_status, reloaded
+from tests.support.projects import a_project, a_running_project, current_status, reloaded
 from tests.web.wizard.pages import Page, browser_of, press
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
@@ -226,3 +227,13 @@ def test_first_form_of_a_change_does_not_end_its_operation(web, team, alice):
     assert not open_page(web, "plan-wizard-result", today).tree.xpath(
         "//form[contains(@action, 'proposal')]"
     )
+
+
+def test_prices_names_an_option_whose_plan_was_deleted(web, team, alice):
+    options = a_project(team, alice)
+    PlanRow.objects.filter(pk=options["B"].pk).update(deleted_at=timezone.now())
+
+    page = open_page(web, "plan-proposal", options["A"])
+
+    (anchor,) = page.tree.xpath("//*[@id='offer-state']//a[.='Remove option']/@href")
+    assert page.tree.xpath(f"//*[@id='{anchor[1:]}']//button[@name='remove-option'][@value='B']")
