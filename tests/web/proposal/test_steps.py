@@ -6,6 +6,7 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
+from planner.core.paths import map_parts
 from planner.models import Offer as StoredOffer, Plan as PlanRow
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer
@@ -17,7 +18,7 @@ from tests.support.jobs import complete_steps, job_at, open_page
 from tests.support.offers import offer_for
 from tests.support.orders import Order
 from tests.support.pages import form_data
-from tests.support.projects import a_project, a_running_project, current_status, reloaded
+from tests.support.projects import a_project, a_running_project, current_status, reloaded, save
 from tests.web.wizard.pages import Page, browser_of, press
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
@@ -237,3 +238,21 @@ def test_prices_names_an_option_whose_plan_was_deleted(web, team, alice):
 
     (anchor,) = page.tree.xpath("//*[@id='offer-state']//a[.='Remove option']/@href")
     assert page.tree.xpath(f"//*[@id='{anchor[1:]}']//button[@name='remove-option'][@value='B']")
+
+
+@pytest.mark.parametrize("has_changed", [False, True])
+def test_price_for_a_server_that_changed_meanwhile_gets_a_warning(web, design, alice, has_changed):
+    page = open_page(web, "plan-proposal", design)
+    prices = {name: "1111" for name in form_data(page.response) if name.startswith("price-")}
+    if has_changed:
+        save(design, alice, lambda plan: map_parts(plan, "nodes/*", with_more_memory))
+
+    after = select_next(page, **prices)
+
+    (server,) = (line for line in saved(design).prices if line.piece.kind == "server")
+    assert server.unit_price_cents == (None if has_changed else 111_100)
+    assert bool(list(after.response.context["messages"])) is has_changed
+
+
+def with_more_memory(names, node):
+    return replace(node, memory_gib=768)
