@@ -249,11 +249,12 @@ def earlier_attempts(groups: Iterable[TaskGroup], attempts: Iterable[Attempt]) -
 
 @dataclass(frozen=True, slots=True)
 class BuildState:
-    """A summary of build progress: completed steps, total steps and the next step."""
+    """A summary of build progress. A step that was skipped is neither ``done`` nor ``open``."""
 
     done: int
     total: int
     next: Task | None
+    open: int = 0
 
     def __str__(self) -> str:
         if not self.total:
@@ -266,8 +267,9 @@ class BuildState:
 
 def build_state(stages: Iterable[TaskGroup]) -> BuildState:
     tasks = [task for stage in stages for task in stage.tasks]
-    pending_tasks = (task for task in tasks if task.is_pending)
-    return BuildState(sum(task.is_done for task in tasks), len(tasks), next(pending_tasks, None))
+    pending = [task for task in tasks if task.is_pending]
+    done = sum(task.is_done for task in tasks)
+    return BuildState(done, len(tasks), pending[0] if pending else None, len(pending))
 
 
 def _with_attempts(groups: list[TaskGroup], attempts: Iterable[Attempt]) -> tuple[TaskGroup, ...]:
