@@ -1,4 +1,4 @@
-"""Compares an option with Today, updates an outdated option, and records a finished change."""
+"""Compares an option with Today, and updates an outdated option."""
 
 from uuid import UUID
 
@@ -6,7 +6,7 @@ from django.contrib import messages
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.utils.text import capfirst
-from django.views.decorators.http import require_http_methods, require_POST, require_safe
+from django.views.decorators.http import require_http_methods, require_safe
 
 from planner.change_plan import ChangePlan, change_plan
 from planner.comparison.changed_values import changed_values
@@ -16,11 +16,8 @@ from planner.core.merge import Conflict, Side
 from planner.core.plan import Plan
 from planner.core.stored_baseline import cluster_description
 from planner.designer.corrected_changes import with_corrected_hardware
-from planner.models import Action
 from planner.services.plans.designing import is_committed
 from planner.services.plans.today import (
-    CannotPlanError,
-    become_today,
     is_outdated,
     today_of,
     update_option,
@@ -128,23 +125,3 @@ def _question(conflict: Conflict, chosen: Side | None, *, is_post: bool) -> Conf
         chosen=chosen,
         missing=is_post and chosen is None,
     )
-
-
-@plan_page
-@require_POST
-def complete(request: PageRequest, code: UUID) -> HttpResponse:
-    """Make the option's design the new Today. Guests may not do this."""
-    opened = open_plan(request, code, for_team=True)
-    row = opened.row
-    if not opened.plan.is_change or today_of(row, request.user, Action.EDIT) is None:
-        return redirect(row)
-    try:
-        today = become_today(row=row, version=read_version(request, row), by=request.user)
-    except MovedOnError:
-        messages.warning(request, SAVED_AGAIN)
-    except CannotPlanError as error:
-        messages.error(request, str(error))
-    else:
-        message_with_undo(request, today, f"Today now has the design of {row.display_name}.")
-        return redirect(today)
-    return redirect("plan-today", code)

@@ -1,7 +1,7 @@
 """The list of steps, which shows the state of the whole plan on every page of the wizard."""
 
 from collections.abc import Sequence
-from typing import Any, NamedTuple
+from typing import Any
 
 from planner.core.formatting import pluralize
 from planner.core.grouping import by_key
@@ -9,6 +9,8 @@ from planner.core.plan import Plan
 from planner.rules import Finding, Level, Report
 from planner.rules.report import GRAVE
 from planner.web.migration_refusals import migration_refusals
+from planner.web.stages.mark import Mark, attention
+from planner.web.step_bar import Stop
 from planner.web.wizard.differences import differences
 from planner.web.wizard.finding_steps import is_guess, open_findings, step_of
 from planner.web.wizard.steps import Step, steps_for
@@ -18,17 +20,6 @@ FAULT_NOUNS = {  # worst first
     Level.UNSUPPORTED: ("unsupported", "unsupported"),
     Level.RISK: ("risk", "risks"),
 }
-
-
-class Stop(NamedTuple):
-    """A step in the list. Its ``note`` is a summary, or the number of findings at ``level``."""
-
-    step: Step
-    title: str
-    note: str = ""
-    level: Level | None = None
-    is_done: bool = False
-    is_current: bool = False
 
 
 def navigation(step: Step, report: Report, unvisited: Sequence[Step] = ()) -> dict[str, Any]:
@@ -41,7 +32,7 @@ def navigation(step: Step, report: Report, unvisited: Sequence[Step] = ()) -> di
         "prompt": step.prompt_for(plan),
         "number": index + 1,
         "lesson": step.lesson_for(plan),
-        "previous": stops[index - 1].step if index else None,
+        "previous": stops[index - 1] if index else None,
         "next": stops[index + 1] if index + 1 < len(stops) else None,
         "stops": stops,
     }
@@ -55,27 +46,25 @@ def step_bar(current: Step | None, report: Report, unvisited: Sequence[Step]) ->
     for step in steps_for(plan):
         findings = findings_by_slug.get(step.slug, [])
         is_answered = step is not current and step not in unvisited
-        stop = _stop(step, plan, findings, is_answered=is_answered)
-        stops.append(stop._replace(is_current=step is current))
+        mark = _mark(step, plan, findings, is_answered=is_answered)
+        stops.append(Stop(step.slug, step.title_for(plan), step.path, mark, step is current))
     return stops
 
 
-def _stop(step: Step, plan: Plan, findings: Sequence[Finding], *, is_answered: bool) -> Stop:
+def _mark(step: Step, plan: Plan, findings: Sequence[Finding], *, is_answered: bool) -> Mark:
     """Mark a step that has a fault even if it is still ahead, and sum it up once it is answered."""
-    title = step.title_for(plan)
     levels = [finding.level for finding in findings]
     levels += [Level.BLOCKER for refusal in migration_refusals(plan) if refusal.step == step.slug]
     for level, (singular, plural) in FAULT_NOUNS.items():
         if count := levels.count(level):
-            return Stop(step, title, pluralize(count, singular, plural), level)
+            return attention(pluralize(count, singular, plural), level)
     if not (is_answered and step.summary):
-        return Stop(step, title, differences(plan).get(step.slug, ""))
+        return Mark("ahead", differences(plan).get(step.slug, ""))
     if any(_is_important_question(finding) for finding in findings):
-        return Stop(step, title, "Needs answers", Level.UNKNOWN)
+        return attention("Needs answers", Level.UNKNOWN)
     summary = step.summary(plan)
-    return Stop(
-        step, title, differences(plan).get(step.slug, summary.brief), is_done=not summary.is_open
-    )
+    brief = differences(plan).get(step.slug, summary.brief)
+    return Mark("ahead" if summary.is_open else "done", brief)
 
 
 def _is_important_question(finding: Finding) -> bool:

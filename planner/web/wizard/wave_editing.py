@@ -60,7 +60,7 @@ def _unmet_date(row: PlanRow, form: WaveForm) -> str:
         return ""
     dates = project_dates(row)
     if dates and any(task.key == form.task_key for task in dates.finished):
-        return "This wave is done, so correct its date under Build > Progress."
+        return "This wave is done, so correct its date under Build > Steps."
     days = {task.key: task.starts_on for task in dated_tasks(row.document, dates).waves}
     day = days.get(form.task_key)
     if not day or (day - wanted).days < 7:

@@ -31,9 +31,3 @@ def assessment_step(row: PlanRow, status: ProjectStatus | None = None) -> NextSt
     return NextStep(
         "Review the assessment", text, "Open assessment", url, offer if may_offer else None
     )
-
-
-def new_today_step(row: PlanRow) -> NextStep:
-    text = "Today still describes the cluster as it was before the work."
-    url = f"{reverse('plan-today', args=[row.code])}#complete"
-    return NextStep(f"Make {row.display_name} the new Today", text, "Review differences", url)

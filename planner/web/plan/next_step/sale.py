@@ -32,7 +32,7 @@ def approval_step(
             text = f"You have been asked to approve the {document}."
             return NextStep(f"Review the {document}", text, "Review and approve", url)
         text = f"Approval of the {document} has been requested. The response will appear here."
-        return NextStep(f"Waiting on {approval.who}", text, "View request", url)
+        return NextStep(f"Waiting on {approval.who}", text, "View request", url, is_waiting=True)
     if approval.state == "returned":
         text = f"Revise the {document}, then request approval again."
         return NextStep(f"Changes requested by {approval.who}", text, "Read the comments", url)
@@ -169,8 +169,9 @@ def step_when_sent(row: PlanRow, status: ProjectStatus) -> NextStep:
         else f"Awaiting a decision from {client}"
     )
     if not status.has_link:
-        return NextStep(title, f"{name} has been sent. Record the decision when you receive it.")
+        text = f"{name} has been sent. Record the decision when you receive it."
+        return NextStep(title, text, is_waiting=True)
     if not status.proposal_id:
         send_url = reverse("plan-access", args=[row.code], fragment="links")
     text = f"{name} has been sent. The client's response will appear here."
-    return NextStep(title, text, "Show client link", send_url)
+    return NextStep(title, text, "Show client link", send_url, is_waiting=True)

@@ -1,0 +1,26 @@
+"""Sums up an order list for a heading."""
+
+from collections import Counter
+from collections.abc import Iterable
+
+from planner.core.formatting import and_list, pluralize
+from planner.offers.materials import OWNED, Material
+
+DEVICES = {  # by ``Piece.kind``
+    "server": ("server", "servers"),
+    "storage": ("array", "arrays"),
+    "switch": ("switch", "switches"),
+}
+
+
+def describe_goods(lines: Iterable[Material]) -> str:
+    """Name the devices to buy, or else count the lines. Return "" if there is nothing to buy."""
+    bought = [line for line in lines if line.group != OWNED]
+    counts: Counter[str] = Counter()
+    for line in bought:
+        if line.piece:
+            counts[line.piece.kind] += line.quantity or 0
+    devices = [pluralize(counts[kind], *nouns) for kind, nouns in DEVICES.items() if counts[kind]]
+    if devices:
+        return and_list(devices)
+    return pluralize(len(bought), "item") if bought else ""

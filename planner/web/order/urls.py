@@ -1,0 +1,12 @@
+"""URL patterns for the Order page."""
+
+from django.urls import path
+
+from planner.web.order import delivery, order_list
+
+urlpatterns = [
+    path("documents/order/", order_list.page, name="plan-documents-order"),
+    path("documents/order.xlsx", order_list.download, name="plan-documents-order-workbook"),
+    path("documents/order/delivery/", delivery.save, name="plan-documents-delivery"),
+    path("documents/order/dates/", delivery.publish_dates, name="plan-documents-dates"),
+]

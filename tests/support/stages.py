@@ -1,0 +1,114 @@
+"""Reads the marks of a job's stages from its pages, and records the work that earns them."""
+
+from itertools import count
+
+from django.urls import reverse
+
+from planner.documents.build_progress import acceptance_progress
+from planner.models import Plan as PlanRow
+from planner.services.build_records import mark_tasks_complete
+from planner.services.plans.saving import create_plan
+from planner.services.releases import release_plan
+from planner.services.validation import store_validation_report
+from planner.sizing import quick_start
+from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
+from tests.support.jobs import open_page
+from tests.support.projects import reloaded
+from tests.web.wizard.pages import Page, text_of, visit
+
+_report_numbers = count()
+
+
+def marks_in(element):
+    """Map each stage below an element to its state, or to the level that needs attention."""
+    marks = element.xpath(".//*[@data-stage]")
+    return {
+        mark.get("data-stage"): mark.get("data-level") or mark.get("data-state") for mark in marks
+    }
+
+
+def header_marks(page):
+    return marks_in(page.tree.get_element_by_id("area-menu"))
+
+
+def home_marks(page):
+    (rows,) = page.tree.xpath("//main//ul[@aria-label='Stages']")
+    return marks_in(rows)
+
+
+def list_row(web, row):
+    """Return the row of Plans that opens this plan."""
+    page = visit(web, reverse("plans"))
+    (line,) = page.tree.xpath("//tbody/tr[th/a/@href=$url]", url=row.get_absolute_url())
+    return line
+
+
+def list_group(web, row):
+    heading = list_row(web, row).getparent().xpath("tr[@class='group']")[0]
+    return text_of(heading).partition(" (")[0]
+
+
+def marks(web, row):
+    """Return a plan's marks, after checking that the header, the home page and Plans agree."""
+    home = open_page(web, "plan", row)
+    assert header_marks(home) == home_marks(home) == marks_in(list_row(web, row))
+    return header_marks(home)
+
+
+def summaries(web, row):
+    links = open_page(web, "plan", row).tree.xpath("//main//ul[@aria-label='Stages']/li/a")
+    return {next(iter(marks_in(link))): text_of(link[-1]) for link in links}
+
+
+def pass_tests(row, by, part=slice(None)):
+    row = reloaded(row)
+    tests = [test for group in acceptance_progress(row.document, []) for test in group.tasks]
+    done = [(test, place) for test in tests[part] for place in test.places]
+    mark_tasks_complete(row=row, done=done, by=by)
+
+
+def upload_report(row, by, *, failed=False):
+    outcome = ReportedOutcome.FAILED if failed else ReportedOutcome.SUCCESS
+    test = ReportedTest("Network", "Validate Network Communication", outcome, "")
+    store_validation_report(
+        row=reloaded(row),
+        data=str(next(_report_numbers)).encode(),
+        file_name="report.htm",
+        report=ValidationReport((), "", "", (test,)),
+        by=by,
+    )
+
+
+def publish_plan(row, by, status="construction"):
+    return release_plan(row=reloaded(row), status=status, by=by)
+
+
+def two_clusters(team, by):
+    """Return the plans of the clusters Production and DMZ of one project."""
+    plan = quick_start({"client": "Tailspin Toys", "nodes": 2})
+    first, other = (create_plan(team=team, plan=plan, by=by) for _ in range(2))
+    PlanRow.objects.filter(pk=first.pk).update(cluster="Production")
+    first.project.add_plan(other, cluster="DMZ")
+    return reloaded(first), reloaded(other)
+
+
+def submit(page, button, **typed):
+    """Select a button, whose form may be elsewhere on the page, and return the next page."""
+    pressed = next(found for found in page.tree.iter("button") if text_of(found).startswith(button))
+    if pressed.get("form"):
+        form = page.tree.get_element_by_id(pressed.get("form"))
+    else:
+        form = next(pressed.iterancestors("form"))
+    data = {}
+    for name, value in form.form_values():
+        data.setdefault(name, []).append(value)
+    if pressed.get("name"):
+        data[pressed.get("name")] = pressed.get("value", "")
+    return Page(page.client, page.client.post(form.action or page.url, data | typed, follow=True))
+
+
+def go_live(web, row, **typed):
+    """Select "Mark as in operation" on Sign-off, and confirm it if the page asks."""
+    page = submit(open_page(web, "plan-handover", row), "Mark as in operation", **typed)
+    is_asked = page.tree.xpath("//input[@name='confirmed']")
+    return submit(page, "Mark as in operation") if is_asked else page
