@@ -25,6 +25,13 @@ def no_text_is_lost(week):
         assert shown_with == expected, f"{text} is shown with {shown_with} instead of {expected}"
 
 
+def selected_step_shows_its_texts(week):
+    if step := week.board.selected:
+        printed = week.board.page.get_element_by_id("selected-step").text_content()
+        for text in step.texts:
+            assert text in printed, f"Step {step.number} does not show {text}"
+
+
 def progress_belongs_to_its_work(week):
     invented = week.board.done - week.ticked
     assert not invented, f"Nobody did {sorted(invented)}"
@@ -139,6 +146,7 @@ DATE_INVARIANTS = (
 )
 INVARIANTS = (
     no_text_is_lost,
+    selected_step_shows_its_texts,
     progress_belongs_to_its_work,
     every_vm_moves_once,
     published_total_was_approved,

@@ -66,6 +66,7 @@ class Week:
         self.is_closed = False
         self.asked_hardware = set()  # what the current action may change
 
+        self.board = None
         self.look()
         self._main_work = random.choice(self.board.tasks[-4:-1]).work
 
@@ -80,12 +81,13 @@ class Week:
     def look(self):
         """Read the current state into ``plan``, ``board``, ``dates`` and ``schedule``."""
         self.plan = now(self.option)
-        response = self.people[0].browser.get(self.url("plan-documents-progress"))
+        written_at = [step.number for step in self.board.steps if step.texts] if self.board else []
+        url = self.step_url(self.random.choice(written_at or [""]))
+        response = self.people[0].browser.get(url)
         page = html.fromstring(response.text)
-        tasks = change_plan(self.plan).tasks
         read_parts = parts_of_change if self.plan.is_change else parts_of_migration
-        parts = read_parts(page, response.context["stages"], tasks)
-        self.board = Board(parts, self.first_names, self.plan.is_change)
+        parts = read_parts(response.context["groups"], change_plan(self.plan).tasks)
+        self.board = Board(page, parts, self.first_names, self.plan.is_change)
         self.look_at_dates()
 
     def look_at_dates(self):
@@ -109,6 +111,9 @@ class Week:
 
     def url(self, name, *arguments, **query):
         return reverse(name, args=[self.option.code, *arguments], query=query)
+
+    def step_url(self, number):
+        return self.url("plan-documents-progress", at=number)
 
     def tasks_url(self, **query):
         return self.url("plan-wizard", tasks_step(self.plan).slug, **query)

@@ -14,15 +14,30 @@ from tests.web.wizard.pages import text_of
 
 
 def tick_steps(week, person):
-    """Finish a task, or its next few checkboxes."""
+    """Finish a task or its next few steps in the list, or use a button of its next step."""
     seen = week.board
-    steps = week.choose_task().steps
-    boxes = [box for step in steps for box in step.boxes.items()]
-    boxes = dict(boxes[: week.choose([1, 3, len(boxes)])])
-    if not boxes:
+    steps = [step for step in week.choose_task().steps if step.box]
+    if not steps:
+        return
+    if count := week.choose([0, 0, 1, 3, len(steps)]):
+        yield
+        tick(week, person, seen, steps[:count])
+        return
+
+    page = person.open(week.step_url(steps[0].number))
+    buttons = page.xpath("//*[@id='node-ticks']//button[@name='done']")
+    form = page.get_element_by_id("step-done")
+    boxes = form.xpath(".//input[@name='done']/@value")  # A repeated step is done with its wave.
+    if buttons and week.choose(["one node", "one node", "all nodes"]) == "one node":
+        button = week.random.choice(buttons)
+        form, values = page.get_element_by_id("node-ticks"), {"done": button.get("value")}
+        ticks = steps[0].ticks[text_of(button)]
+    elif boxes:
+        values, ticks = {}, _ticks_of(step for step in seen.steps if step.box in boxes)
+    else:
         return
     yield
-    tick(week, person, seen, boxes)
+    _record(week, seen, ticks, person.submit(form, values))
 
 
 def finish_tasks(week, person):
@@ -38,7 +53,7 @@ def finish_tasks(week, person):
     yield
     if days_late is not None and (task := week.schedule.get(last.work)):
         pass_days(week, (task.ends_on - timezone.localdate()).days + days_late)
-    tick(week, person, seen, dict(box for step in steps for box in step.boxes.items()))
+    tick(week, person, seen, steps)
 
 
 def correct_completion_date(week, person):
@@ -46,7 +61,7 @@ def correct_completion_date(week, person):
     if not tasks:
         return
     task = week.random.choice(tasks)
-    (form,) = task.steps[0].row.xpath("//form[@id='completion-date']")
+    form = week.board.page.get_element_by_id("completion-date")
     key = change_plan(week.plan).tasks[task.number - 1].key
     yield
     day = timezone.localdate() - timedelta(week.random.choice([0, 2, 9]))
@@ -58,29 +73,38 @@ def correct_completion_date(week, person):
                 week.ticked_on[tick] = day
 
 
-def tick(week, person, seen, boxes):
-    is_current = week.board is seen
-    reply = person.submit(next(seen.steps[0].row.iterancestors("form")), {"done": list(boxes)})
-    ticks = set().union(*boxes.values())
+def tick(week, person, seen, steps):
+    """Select the open ones of these steps in the list of the board ``seen``."""
+    steps = [step for step in steps if step.box]
+    reply = person.submit(seen.form, {"done": [step.box for step in steps]})
+    _record(week, seen, _ticks_of(steps), reply)
+
+
+def _ticks_of(steps):
+    return set().union(*(step.all_ticks for step in steps))
+
+
+def _record(week, seen, ticks, reply):
     week.ticked |= ticks
     week.ticked_on |= dict.fromkeys(ticks - week.board.done, timezone.localdate())
-    if is_current or not reply.has_warning:
+    if week.board is seen or not reply.has_warning:
         week.recorded |= ticks
 
 
 def untick_step(week, person):
+    """Reopen a step, or only one of its nodes."""
     steps = [step for step in week.board.steps if step.done]
     if not steps:
         return
     step = week.random.choice(steps)
-    (button,) = step.row.iter("button")
+    form = person.open(week.step_url(step.number)).get_element_by_id("node-ticks")
+    button = week.random.choice(form.xpath(".//button[@name='remove']"))
+    # "Mark as not done" also reopens the step on a node that a colleague has finished since.
+    ticks = step.ticks.get(text_of(button), step.all_ticks)
     yield
-    (form,) = button.xpath("//form[@id=$id]", id=button.get("form"))
-    reply = person.submit(form, {button.get("name"): button.get("value")})
-    if not reply.has_warning:
-        week.ticked -= step.done
-        # The button reopens the whole step, also on a node that a colleague has finished since.
-        week.recorded -= step.done.union(*step.boxes.values())
+    if not person.submit(form, {"remove": button.get("value")}).has_warning:
+        week.ticked -= ticks & step.done
+        week.recorded -= ticks
 
 
 def edit_task(week, person):
@@ -112,8 +136,8 @@ def move_task(week, person):
 def write_at_step(week, person):
     """Add or edit a note or an own step."""
     step = week.random.choice(week.choose_task().steps[:2])
-    label = week.choose([text_of(link) for link in step.row.iter("a")])
-    page = _follow(person, step.row, label)
+    (links,) = person.open(week.step_url(step.number)).find_class("step-additions")
+    page = _follow(person, links, week.choose([text_of(link) for link in links.iter("a")]))
     inputs = main_form(page).inputs
     if "title" in inputs and inputs["title"].value:  # A new title would look like other work.
         return

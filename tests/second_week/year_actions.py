@@ -14,11 +14,13 @@ from planner.offers.purchases import purchases
 from planner.services.offers.accepted import is_accepted
 from planner.services.offers.storing import current_offer, read_offer
 from tests.second_week.clock import pass_days
+from tests.second_week.person import main_form
 from tests.second_week.work_actions import tick
 from tests.support.projects import current_status, reloaded
 from tests.web.plan.test_returning_client import hardware
 from tests.web.wizard.pages import open_step, visit
 
+ORDER = "plan-documents-order"
 COLUMNS = {"column-name": 0, "column-quantity": 1, "column-unit": 2}
 OWN_DESIGN = {"choices": "yes", "planned": "other"}  # none of the suggested changes
 
@@ -66,8 +68,9 @@ def _prices(lines):
 
 
 def enter_delivery(week, person):
-    form = person.open(week.url("plan-proposal-edit-schedule")).get_element_by_id("answers")
-    if "delivery_on" not in form.fields:
+    route, form_id = week.choose([(ORDER, "delivery"), ("plan-proposal-edit-schedule", "answers")])
+    form = person.open(week.url(route)).get_element_by_id(form_id, None)
+    if form is None or "delivery_on" not in form.fields:
         return
     yield
     day = week.choose_day(FRIDAY) + timedelta(weeks=week.choose([0, 8, 12]))
@@ -76,18 +79,19 @@ def enter_delivery(week, person):
 
 
 def send_new_dates(week, person):
-    form = _new_dates_form(week, person)
+    url = week.url(week.choose([ORDER, "plan-proposal-send"]))
+    form = _new_dates_form(person, url)
     if form is None:
         return
     yield
     if person.submit(form, {"note": week.new_text()}).page is None:
-        assert _new_dates_form(week, person) is None, "The dates count as unsent"
+        assert _new_dates_form(person, url) is None, "The dates count as unsent"
         week.look_at_dates()
         assert week.schedule == week.before.schedule, "Sending the dates moved them"
 
 
-def _new_dates_form(week, person):
-    return person.open(week.url("plan-proposal-send")).get_element_by_id("new-dates", None)
+def _new_dates_form(person, url):
+    return person.open(url).get_element_by_id("new-dates", None)
 
 
 def close_project(week, person):
@@ -108,12 +112,14 @@ def reopen_project(week, person):
 
 
 def finish_build(week, person):
-    """Complete every task, and mark the cluster as in operation."""
+    """Complete every task, and mark the cluster or the change as in operation on Sign-off."""
     yield
-    boxes = dict(box for step in week.board.steps for box in step.boxes.items())
-    if boxes:
-        tick(week, person, week.board, boxes)
-    assert person.post(week.url("plan-stage"), {"stage": "operation"}) == (None, False)
+    if week.board.open:
+        tick(week, person, week.board, week.board.steps)
+    form = person.open(week.url("plan-handover")).get_element_by_id("operation")
+    question = person.submit(form, {}).page
+    assert question is not None, "Nobody has uploaded a validation report, so the page must ask"
+    assert person.submit(main_form(question), {}) == (None, False)
     assert current_status(week.option).stage == "operation"
 
 
@@ -134,9 +140,6 @@ def copy_for_another_client(week, person):
 def add_node_a_year_later(week, person):
     yield
     pass_days(week, 365)
-    if week.plan.is_change:
-        version = reloaded(week.option).version
-        assert person.post(week.url("plan-today-complete"), {"version": version}) == (None, False)
     choices = person.browser.get(week.url("plan-change"), follow=True)
     started = person.browser.post(choices.request["PATH_INFO"], OWN_DESIGN)
     option = visit(person.browser, started.url).row
