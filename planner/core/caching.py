@@ -11,6 +11,7 @@ if TYPE_CHECKING:
 
 P = ParamSpec("P")
 R = TypeVar("R")
+A = TypeVar("A")
 
 
 def cache_for_process(function: Callable[P, R]) -> Callable[P, R]:
@@ -41,6 +42,22 @@ def once_per_plan(function: Callable[[Plan], R]) -> Callable[[Plan], R]:
     return answer
 
 
+def latest_per_plan(function: Callable[[Plan, A], R]) -> Callable[[Plan, A], R]:
+    """Cache like ``once_per_plan``, for the second argument None and for its latest other value."""
+    key = _key(function)
+
+    @wraps(function)
+    def answer(plan: Plan, argument: A) -> R:
+        results: dict[str, tuple[A, R]] = plan.__dict__
+        slot = f"{key}.{argument is None}"
+        entry = results.get(slot)
+        if entry is None or entry[0] != argument:
+            entry = results[slot] = (argument, function(plan, argument))
+        return entry[1]
+
+    return answer
+
+
 def copy_cached(function: Callable[[Plan], R], old: Plan, new: Plan) -> None:
     """Copy the cached result of ``function``, if there is one, from plan ``old`` to ``new``.
 
@@ -51,6 +68,6 @@ def copy_cached(function: Callable[[Plan], R], old: Plan, new: Plan) -> None:
         vars(new).setdefault(key, vars(old)[key])
 
 
-def _key(function: Callable[[Plan], R]) -> str:
+def _key(function: Callable[..., object]) -> str:
     """Return a function's cache key, which contains a dot so that it cannot hide an attribute."""
     return f"{function.__module__}.{function.__qualname__}"

@@ -8,6 +8,7 @@ outlive changes to the plan, so ``TaskIndex`` has to find the task that each bel
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from typing import NamedTuple
 
 from planner.core.formatting import pluralize
@@ -353,9 +354,9 @@ class TaskIndex:
         """Return the tasks that match equally well, starting with the closest step number."""
         if key.startswith(f"{PREPARE_STEP}:move_vms."):  # It used to be part of the last wave.
             key = PREPARE_STEP
-        recorded_number = _step_number(script) or _step_number(step)
 
         def distance(task: Task) -> tuple[int, ...]:
+            recorded_number = _step_number(script) or _step_number(step)
             return (*_distance(_step_number(task.number), recorded_number), task.number != step)
 
         def may_match(task: Task) -> bool:
@@ -365,7 +366,7 @@ class TaskIndex:
 
         for lookup in _lookups(step, title, script, key):
             if matches := list(filter(may_match, self._tasks.get(lookup, ()))):
-                return sorted(matches, key=distance)
+                return sorted(matches, key=distance) if len(matches) > 1 else matches
         return []
 
     def _is_too_early(self, attempt: Attempt, task: Task) -> bool:
@@ -401,8 +402,8 @@ class TaskIndex:
 def _lookups(step: str, title: str, script: str, key: str) -> Iterator[tuple[bool, str]]:
     """Yield the (is a test, name) pairs under which to look for a task, most reliable first."""
     is_test = _is_test(step)
-    key_from_title = key_of_released_title(title)
     yield is_test, plain_title(key)
+    key_from_title = key_of_released_title(title)
     # Failure tests of different components share a title, so it must not overrule a test's key.
     is_test_with_key = is_test and bool(key)
     if not is_test_with_key:
@@ -417,6 +418,7 @@ def _is_test(number: str) -> bool:
     return number.startswith(LETTER)
 
 
+@lru_cache(maxsize=4096)  # Every page of the guided build matches all attempts again.
 def plain_title(title: str) -> str:
     """Normalize a task title's whitespace, case and length, which spreadsheets may alter."""
     return " ".join(logged_title(title).split()).casefold()[:200]

@@ -31,7 +31,7 @@ class Job:
     def _status(self) -> ProjectStatus:
         return status_of(self.row.project)
 
-    @property
+    @cached_property
     def sale(self) -> ProjectStatus | None:
         """Return the project's status, unless the user is a guest or the option was not chosen."""
         return None if self.is_guest or self.stage.is_not_chosen else self._status
@@ -40,7 +40,7 @@ class Job:
     def is_closed(self) -> bool:
         return self.sale is not None and self.sale.closed_at is not None
 
-    @property
+    @cached_property
     def progress(self) -> Progress | None:
         """Return the plan's own results, which guests see too, or None until there are any."""
         progress = self._status.progress.get(self.row.pk)
@@ -75,10 +75,9 @@ class Job:
     def milestone(self) -> Stage | None:
         return None if self.is_closed else NEXT_MILESTONE.get(self.stage)
 
-    @property
+    @cached_property
     def due_count(self) -> int:
         """Return how many questions need an answer before the next milestone."""
         if self.milestone is None:
             return 0
-        stages = (due for due in STAGES if self.stage.deadline(due) == self.milestone)
-        return sum(self.questions.get(due, 0) for due in stages)
+        return sum(self.questions.get(due, 0) for due in STAGES[: STAGES.index(self.milestone) + 1])

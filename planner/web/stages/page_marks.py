@@ -14,7 +14,7 @@ from planner.web.wizard.navigation import FAULT_NOUNS
 
 
 def page_mark(page: Page, job: Job) -> Mark:
-    return _MARKS[page](job)
+    return _MARKS[page](job) if page in _MARKS else Mark("neutral", page.hint)
 
 
 def findings_mark(job: Job) -> Mark:
@@ -45,12 +45,6 @@ def questions_mark(job: Job) -> Mark:
     if count := sum(job.questions.values()):
         return Mark("neutral", f"{count} can wait")
     return Mark("done", "None are open")
-
-
-def _documents_mark(job: Job) -> Mark:
-    if job.design.is_description:
-        return Mark("neutral", "PDF and Word")
-    return Mark("neutral", "PDF, scripts and Word")
 
 
 def steps_mark(progress: Progress | None, *, is_past: bool) -> Mark:
@@ -107,9 +101,6 @@ def _sign_off_mark(job: Job) -> Mark:
 _MARKS: dict[Page, Callable[[Job], Mark]] = {
     navigation.FINDINGS: findings_mark,
     navigation.QUESTIONS: questions_mark,
-    navigation.FAILURES: lambda job: Mark("neutral", "What stops the VMs"),
-    navigation.CAPACITY: lambda job: Mark("neutral", "Memory, CPU and storage"),
-    navigation.DOCUMENTS: _documents_mark,
     navigation.STEPS: lambda job: steps_mark(job.progress, is_past=job.is_past_build),
     navigation.VALIDATION: _own_validation_mark,
     navigation.TESTS: lambda job: tests_mark(job.progress, is_past=job.stage.is_in_operation),
