@@ -82,10 +82,10 @@ def from_proposal(document, start):
 
 def milestones_by_output(order, document):
     progress = html(order.get("plan-documents-progress"))
-    listed = progress.xpath("//h2[.='Project dates']/following-sibling::ul/li")
+    listed = progress.xpath("//*[@id='dates']/ul/li")
     printed = re.search(r"Project dates\. +(.*?\d{4}\.)(?! [A-Z][\w ]+: \d)", words(document))[1]
     outputs = {
-        "Progress": _labeled_days(map(text_of, listed)),
+        "Steps": _labeled_days(map(text_of, listed)),
         "plan": _labeled_days(printed.split(". ")),
         "calendar": from_calendar(order.get("plan-move-calendar").content),
     }

@@ -98,7 +98,7 @@ class Order:
 
     @property
     def milestones(self):
-        """Map each title on Progress to its days."""
+        """Map each title under Dates on Steps to its days."""
         return dict(self.get("plan-documents-progress").context["milestones"])
 
     @property

@@ -30,6 +30,7 @@ from planner.web.document_response import document_name
 from planner.web.rate_limits import TOO_MANY
 from tests.conftest import PASSWORD
 from tests.support.builders import a_plan
+from tests.support.jobs import open_page
 from tests.support.projects import a_bare_project, accept, plans_of, release as release_proposal
 
 pytestmark = pytest.mark.django_db
@@ -78,6 +79,11 @@ def shown(web, row, **options):
     return html[start : html.find("</section>", start)]
 
 
+def build_plan_status(web, row):
+    (status,) = open_page(web, "plan-documents", row).texts("//*[@id='build-plan-status']")
+    return status
+
+
 def click(web, row, **data):
     """Send the htmx request of the download button."""
     return web.post(url("plan-documents-make", row), data, headers=FRAGMENT)
@@ -93,7 +99,7 @@ def test_download_button_appears_before_file_exists(web, row):
     page = shown(web, row)
 
     assert f'hx-post="{url("plan-documents-make", row)}"' in page
-    assert "Generated on download" in page
+    assert build_plan_status(web, row) == ""
     assert "Download build plan" in page
     assert "hx-get" not in web.get(url("plan-documents", row)).text
 
@@ -203,7 +209,7 @@ def test_chapter_selection_is_saved_and_recorded_in_next_release_but_not_earlier
     web, row, alice
 ):
     before = release_plan(row=row, by=alice, status="construction")
-    assert 'chapters" open' not in shown(web, row)
+    assert 'chapters" open' not in web.get(url("plan-documents", row)).text
     chosen = ["", *(each for each in CHAPTERS if each != "storage")]
 
     web.post(url("plan-documents-make", row), {"kind": "build_plan", "chapters": chosen})
@@ -212,7 +218,7 @@ def test_chapter_selection_is_saved_and_recorded_in_next_release_but_not_earlier
     assert row.left_out == ["storage"]
     assert revision_content(row, 1)[1].left_out == ("storage",)
     exports.store_document(jobs.claim_job(Export.objects.get()), b"%PDF-")
-    page = shown(web, row)
+    page = web.get(url("plan-documents", row)).text
     assert 'chapters" open' in page
     assert 'value="storage"> Storage' in " ".join(page.split())
     assert 'value="vms" checked> Virtual machines' in " ".join(page.split())
@@ -233,7 +239,7 @@ def test_viewer_cannot_change_chapter_selection(client, row, team):
 
     row.refresh_from_db()
     assert (refused.status_code, row.left_out, Export.objects.count()) == (404, None, 0)
-    assert "Chapters:" not in shown(client, row)
+    assert 'name="chapters"' not in client.get(url("plan-documents", row)).text
 
 
 def test_user_of_other_team_gets_404_for_documents(client, row, alice, mallory):
@@ -426,7 +432,7 @@ def test_annex_and_build_kit_create_separate_exports(web, row):
         web.post(url("plan-documents-make", row), {"kind": kind})
 
     assert {each.kind for each in row.exports.all()} == {"annex", "build_kit"}
-    assert "Generated on download" in shown(web, row)
+    assert build_plan_status(web, row) == ""
 
 
 def test_worker_creates_downloadable_annex_pdf(web, row):

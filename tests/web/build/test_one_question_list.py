@@ -16,11 +16,12 @@ from planner.recommendation.requested_change import plan_request
 from planner.rules import check
 from planner.services.plans.today import create_project, plan_change
 from tests.support.builders import example
+from tests.support.jobs import open_page
 from tests.support.pages import form_data
 from tests.support.projects import reloaded
 from tests.support.running import running_cluster
 
-PAGES = ("plan", "plan-wizard-result", "plan-questions", "plan-documents-print")
+PAGES = ("plan-wizard-result", "plan-questions", "plan-documents-print")
 COUNTS = {"new": 10, "running": 8, "change": 10, "migration": 3}
 
 
@@ -58,7 +59,11 @@ def test_pages_and_printed_plan_give_one_count(web, create, job):
     row = create(job)
     counts = {name: counts_on(web.get(reverse(name, args=[row.code]))) for name in PAGES}
     assert counts == {name: {COUNTS[job]} for name in PAGES}
-    assert counts_on(web.get(reverse("plan-findings", args=[row.code]))) <= {COUNTS[job]}
+    # The marks count only the questions that are due, as the heading of Open questions does.
+    (heading,) = open_page(web, "plan-questions", row).texts("//h1")
+    due = set(map(int, re.findall(r"\d+", heading)))
+    for name in ("plan", "plan-findings"):
+        assert counts_on(web.get(reverse(name, args=[row.code]))) <= due | {COUNTS[job]}
 
 
 def test_former_confirm_all_button_answers_no_question(web, create):
@@ -72,10 +77,11 @@ def test_former_confirm_all_button_answers_no_question(web, create):
     assert check(plan, stage="proposal").verdict == "incomplete"
 
 
-@pytest.mark.parametrize("name", ["plan", "plan-findings"])
-def test_incomplete_verdict_links_to_the_missing_answer(web, create, name):
+def test_incomplete_verdict_leads_from_the_home_page_to_the_missing_answer(web, create):
     row = create("invented")
-    page = web.get(reverse(name, args=[row.code]))
+    rows = open_page(web, "plan", row).tree.xpath("//main//ul[@aria-label='Stages']/li/a")
+    (checks,) = (link for link in rows if "The verdict needs answers" in link.text_content())
+    page = web.get(checks.get("href"))
     link = re.search(r'href="([^"]+)">How many cores does each server have\?', page.text)
     assert web.get(link[1]).url == reverse("plan-wizard", args=[row.code, "nodes"])
 

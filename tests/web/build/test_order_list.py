@@ -16,6 +16,7 @@ from planner.services.offers.storing import current_offer, read_offer, save_offe
 from planner.services.plans.saving import create_plan, save_plan
 from planner.sizing import quick_start
 from tests.support.builders import a_plan, example
+from tests.support.jobs import open_page
 from tests.support.projects import a_project, accept, plans_of, release
 from tests.support.running import running_cluster
 from tests.support.stored import now
@@ -37,7 +38,7 @@ def test_order_list_and_its_spreadsheet_hold_the_bill_of_materials(team, alice, 
     assert "order-list-revision-1.xlsx" in file["Content-Disposition"]
     assert page.count('<th scope="row">') == len(lines)
     assert page.count('<td class="num">Not set</td>') == sum(e.quantity is None for e in lines) > 0
-    assert "Review the findings" in page
+    assert "Resolving them may change this list" in page
 
 
 def test_order_list_of_plan_without_nodes_offers_no_download(team, alice, sign_in):
@@ -45,7 +46,7 @@ def test_order_list_of_plan_without_nodes_offers_no_download(team, alice, sign_i
 
     page = sign_in(alice).get(reverse("plan-documents-order", args=[row.code])).text
 
-    assert "There is nothing to order yet" in page
+    assert "The plan has no nodes yet." in page
     assert "order.xlsx" not in page
 
 
@@ -116,9 +117,10 @@ def test_order_list_warns_of_design_changes_since_acceptance_but_not_of_models(w
 def test_order_list_warns_that_resolving_a_risk_may_change_it(web, team, alice, switches, warns):
     row = create_plan(team=team, plan=quick_start({"switches": switches}), by=alice)
 
-    page = web.get(reverse("plan-documents-order", args=[row.code])).text
+    page = open_page(web, "plan-documents-order", row)
 
-    assert (reverse("plan-changes", args=[row.code]) in page) == warns
+    links = page.tree.xpath("//main//a[contains(., 'may change this list')]/@href")
+    assert links == ([reverse("plan-findings", args=[row.code])] if warns else [])
 
 
 def test_order_list_of_a_change_deducts_what_the_client_has(team, alice, web):

@@ -1,4 +1,4 @@
-"""Tests for adding notes and own steps on the progress page."""
+"""Tests for adding notes and own steps on Steps."""
 
 from dataclasses import replace
 
@@ -47,7 +47,7 @@ def test_note_is_saved_and_shown_as_text(web, store):
 
     assert [note.note for note in now(row).work.step_notes] == ["Ask <b>first</b>."]
     assert "Ask &lt;b&gt;first&lt;/b&gt;." in page.text
-    assert [group.title for group in page.context["stages"] if group.is_open] == ["2 Install"]
+    assert [group.title for group in page.context["groups"] if group.is_open] == ["Install"]
 
 
 def test_own_step_keeps_its_progress_when_it_is_reworded_and_moved(web, store):
@@ -57,7 +57,7 @@ def test_own_step_keeps_its_progress_when_it_is_reworded_and_moved(web, store):
 
     post(web, row, "step", name="agent", title="Add monitoring", step=all_tasks(PLAN)[0].key)
 
-    tasks = [shown.task for group in progress(web, row).context["stages"] for shown in group.tasks]
+    tasks = open_progress(web, row).steps
     assert [(task.number, task.title) for task in tasks if task.is_done] == [
         ("1.1a", "Add monitoring")
     ]

@@ -1,11 +1,11 @@
 """Tests for build progress: uploading the scripts' build logs and completing steps manually."""
 
-import re
 from dataclasses import replace
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
+from django.utils import timezone
 
 from planner import models, plan_json
 from planner.documents.build_steps import steps
@@ -16,9 +16,12 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan
 from tests.importers.test_build_record import as_csv
 from tests.support.builders import example
+from tests.support.jobs import open_page
 from tests.support.previews import confirm
-from tests.support.progress import open_progress
+from tests.support.progress import ProgressPage, open_progress
 from tests.support.projects import a_running_project, with_node
+from tests.support.stages import submit, summaries
+from tests.web.wizard.pages import Page
 
 pytestmark = pytest.mark.django_db
 
@@ -47,14 +50,21 @@ def upload(web, row, *files):
     return web.post(address, {"file": files}, follow=True)
 
 
-def open_page(web, row):
-    return web.get(reverse("plan-documents-progress", args=[row.code]))
+def open_step(web, row, number=""):
+    return open_page(web, "plan-documents-progress", row, at=number)
 
 
-def row_of(page, step):
-    """Return the text of a build step's table row, without tags."""
-    found = page.text.partition(f'id="step-{step.number.replace(".", "-")}"')[2]
-    return " ".join(re.sub("<[^>]*>", " ", found.partition("</tr>")[0]).split())
+def results_of(page):
+    return page.texts("//*[@id='node-ticks']//*[@class='validation-line']")
+
+
+def open_nodes(page):
+    return page.texts("//*[@id='node-ticks']//button[@aria-pressed='false']")
+
+
+def selected_number(page):
+    (number,) = page.texts("//*[@id='ticks']//a[@aria-current]/span[1]")
+    return number
 
 
 def a_step(*, each_node=True, script=True):
@@ -64,17 +74,22 @@ def a_step(*, each_node=True, script=True):
 def test_per_node_step_is_done_once_logs_cover_all_nodes(sign_in, alice, row):
     web, step = sign_in(alice), a_step()
 
-    page = upload(web, row, a_record(a_line(row, step)))
+    form = open_step(web, row).tree.get_element_by_id("records")
+    (field,) = form.xpath(".//input[@type='file']/@name")
+    assert form.get("enctype") == "multipart/form-data"
+
+    page = web.post(form.action, {field: a_record(a_line(row, step))}, follow=True)
 
     assert "Imported 1 new line from" in page.text
-    assert f"0 of {len(STEPS)} build steps completed" in page.text
-    assert f"Done 23 December 2026: {NODE}" in row_of(page, step)
-    assert f"Pending on {OTHER}" in row_of(page, step)
+    assert f"0 of {len(STEPS)} steps done" in page.text
+    shown = open_step(web, row, step.number)
+    assert results_of(shown) == [f"Done 23 December 2026: {NODE} (CONTOSO\\ann)"]
+    assert open_nodes(shown) == [OTHER]
 
     page = upload(web, row, a_record(a_line(row, step, OTHER), name=f"record-{OTHER}.csv"))
 
-    assert f"1 of {len(STEPS)} build steps completed" in page.text
-    assert f">{STEPS[0].number} " in page.text.partition("Next: ")[2].partition("</a>")[0]
+    assert f"1 of {len(STEPS)} steps done" in page.text
+    assert selected_number(Page(web, page)) == STEPS[0].number
 
 
 def test_reuploaded_build_log_adds_only_new_lines(sign_in, alice, row):
@@ -98,14 +113,15 @@ def test_reuploaded_build_log_adds_only_new_lines(sign_in, alice, row):
 
 
 def test_failed_step_shows_escaped_error_and_is_listed_as_next(sign_in, alice, row):
-    step = STEPS[0]
+    web, step = sign_in(alice), STEPS[0]
     failed = a_line(row, step, Result="failed", Message="<b>Access</b> denied")
 
-    page = upload(sign_in(alice), row, a_record(failed))
+    page = Page(web, upload(web, row, a_record(failed)))
 
-    assert "Failed 23 December 2026" in row_of(page, step)
-    assert "&lt;b&gt;Access&lt;/b&gt; denied" in page.text
-    assert f'Next: <a href="#step-{step.number.replace(".", "-")}">' in page.text
+    assert selected_number(page) == step.number
+    assert results_of(page)[0].startswith("Failed 23 December 2026")
+    assert "&lt;b&gt;Access&lt;/b&gt; denied" in page.response.text
+    assert page.texts("//*[@id='step-1-1']//small") == ["Failed"]
 
 
 def test_step_that_runs_once_per_cluster_is_done_when_it_succeeds_on_any_node(sign_in, alice, row):
@@ -115,7 +131,7 @@ def test_step_that_runs_once_per_cluster_is_done_when_it_succeeds_on_any_node(si
 
     page = upload(sign_in(alice), row, a_record(a_line(row, step), failed))
 
-    assert f"1 of {len(STEPS)} build steps completed" in page.text
+    assert f"1 of {len(STEPS)} steps done" in page.text
 
 
 def test_log_lines_of_other_plans_or_nodes_are_rejected_with_errors(sign_in, alice, row):
@@ -169,8 +185,9 @@ def test_build_log_of_older_revision_is_imported_with_notice(sign_in, alice, row
     page = upload(web, row, a_record(a_line(row, step, Step="99.1", Script="")))
 
     assert "is based on revision 1, and the plan has changed since then." in page.text
-    assert "The build logs are based on revision 1" in open_page(web, row).text
-    assert "Done 23 December 2026" in row_of(page, step)
+    shown = open_step(web, row, step.number)
+    assert "The build logs are based on revision 1" in shown.text
+    assert results_of(shown)[0].startswith("Done 23 December 2026")
     assert row.step_records.get().step == step.number
 
 
@@ -179,25 +196,67 @@ def test_manual_steps_can_be_marked_complete_and_unmarked(sign_in, alice, row):
     address = reverse("plan-documents-tick", args=[row.code])
 
     web.post(address, {"version": 1, "done": ["99.9:unknown *", "x"]})
-    page = open_progress(web, row).tick(step.number, node=OTHER).response
+    page = submit(open_step(web, row, step.number), OTHER)
 
     tick = row.step_records.get()
     assert (tick.node, tick.account, tick.result) == (OTHER, "Alice", "done")
-    assert f": {OTHER} Pending on {NODE}" in row_of(page, step)
+    assert results_of(page)[0].endswith(f": {OTHER} (Alice)")
+    assert open_nodes(page) == [NODE]
 
     page = open_progress(web, row).tick(step.number).response
 
-    assert f"1 of {len(STEPS)} build steps completed" in page.text
+    assert f"1 of {len(STEPS)} steps done" in page.text
+    assert open_nodes(submit(open_step(web, row, step.number), OTHER)) == [OTHER]
 
-    open_progress(web, row).untick(step.number)
+    submit(open_step(web, row, step.number), "Mark as not done")
 
     assert not row.step_records.exists()
 
 
-def test_acceptance_test_can_be_marked_complete(sign_in, alice, row):
-    page = open_progress(sign_in(alice), row).tick("A1").response
+def test_acceptance_test_can_be_marked_complete(web, row):
+    page = submit(open_page(web, "plan-documents-tests", row), "Passed")
 
-    assert re.search(r"1 of \d+ acceptance tests completed", page.text)
+    assert page.texts("//h1")[0].startswith("1 of ")
+    assert selected_number(page) == "A2"
+    assert set(row.step_records.values_list("step", flat=True)) == {"A1"}
+
+
+def test_progress_stored_by_version_1_8_still_counts(web, alice, row):
+    by_hand = {"account": "Alice"}
+    logged = {"account": "CONTOSO\\ann", "file_name": "record-HV01.csv"}
+    renamed = logged | {"script": "02.04-Rename-computer.ps1"}
+    failed = logged | {"script": "02.05-Set-host-settings.ps1", "result": "failed"}
+    now = timezone.now()
+    common = {"plan_version": 1, "edition": 1, "added_by": alice, "result": "done"}
+    common |= dict.fromkeys(("added_at", "started_at", "ended_at"), now)
+    for number, key, title, node, values in (
+        ("1.1", "resolve-findings", "Resolve outstanding findings", "", by_hand),
+        ("1.6", "rack-servers", "Rack and cable the servers", "HV02", by_hand),
+        ("A1", "dns", "Name resolution", "HV01", by_hand),
+        ("A1", "dns", "Name resolution", "HV02", by_hand),
+        ("2.4", "rename-computers", "Rename the computers", "HV01", renamed),
+        ("2.4", "rename-computers", "Rename the computers", "HV02", renamed),
+        ("2.5", "configure-hosts", "Configure the host settings", "HV01", failed),
+    ):
+        row.step_records.create(step=number, key=key, title=title, node=node, **common | values)
+
+    page = open_step(web, row, "1.6")
+
+    assert ProgressPage(page.response).done == ["1.1", "2.4"]
+    assert open_nodes(page) == ["HV01"]
+    assert page.texts("//*[@id='step-2-5']//small") == ["Failed"]
+    assert "record-HV01.csv: 3 lines" in page.text
+    assert ProgressPage(open_page(web, "plan-documents-tests", row).response).done == ["A1"]
+    assert summaries(web, row)["build"] == f"2 of {len(STEPS)} steps done"
+
+
+def test_page_opened_in_version_1_8_still_saves_its_steps_and_tests(web, row):
+    done = ["1.2:check-certifications *", "1.6:rack-servers HV01", "A1:dns HV02"]
+
+    web.post(reverse("plan-documents-tick", args=[row.code]), {"version": 1, "done": done})
+
+    records = row.step_records.values_list("step", "node")
+    assert set(records) == {("1.2", ""), ("1.6", "HV01"), ("A1", "HV02")}
 
 
 def test_removing_build_log_deletes_its_step_records(sign_in, alice, row):
@@ -230,10 +289,10 @@ def test_viewer_sees_build_progress_but_cannot_edit(sign_in, bob, row):
     models.Membership.objects.filter(user=bob).update(role="viewer")
     web = sign_in(bob)
 
-    page = open_page(web, row)
+    page = open_step(web, row, a_step().number).response
 
-    assert f"0 of {len(STEPS)} build steps completed" in page.text
-    assert 'type="checkbox"' not in page.text
+    assert f"0 of {len(STEPS)} steps done" in page.text
+    assert 'name="done"' not in page.text
     assert 'type="file"' not in page.text
     assert upload(web, row, a_record(a_line(row, a_step()))).status_code == 404
     assert not row.step_records.exists()

@@ -18,8 +18,10 @@ from planner.services.validation import store_validation_report
 from planner.validation.forecast import forecast
 from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 from planner.validation.report_files import reader
+from planner.web.build.validation import GROUPS
 from tests.services.test_validation_files import DATA
 from tests.support.builders import EXAMPLES, a_node, a_plan
+from tests.support.jobs import open_page
 
 pytestmark = pytest.mark.django_db
 
@@ -74,8 +76,9 @@ def test_validation_page_lists_predicted_failures_first_with_links_to_plan_field
 
     page = sign_in(alice).get(reverse("plan-validation", args=[row.code]))
 
-    assert "Test-Cluster is expected to report 7 failures and 9 warnings" in page.text
-    assert "can be determined only at run time" in page.text
+    assert "Expect 7 tests to fail" in page.text
+    assert "9 will warn" in page.text
+    assert titles(page)["live"]
     assert [group.key for group in page.context["groups"]][:3] == ["fail", "warn", "undecided"]
     failures = page.text.partition('data-match="fail"')[2].partition("</section>")[0]
     assert f'<a href="{reverse("plan-cluster", args=[row.code])}' in failures
@@ -88,7 +91,7 @@ def test_validation_page_links_to_unset_values_that_predicted_results_depend_on(
 
     page = sign_in(alice).get(reverse("plan-validation", args=[row.code]))
 
-    assert "16 results depend on values that are not set." in page.text
+    assert f"{GROUPS['undecided'][0]}: 16</h2>" in page.text
     assert f'Not set: <a href="{reverse("plan", args=[row.code])}' in page.text
 
 
@@ -98,7 +101,7 @@ def test_viewer_sees_validation_page_without_upload_form(sign_in, bob, example):
 
     page = sign_in(bob).get(reverse("plan-validation", args=[row.code]))
 
-    assert "Anyone who can edit the plan can upload one here." in page.text
+    assert "No report has been uploaded yet." in page.text
     assert 'type="file"' not in page.text
 
 
@@ -119,7 +122,8 @@ def test_uploaded_validation_report_is_compared_with_predicted_results(sign_in, 
     found = titles(page)
     assert "Validate Same Processor Architecture" not in found["missing"]
     assert "Validate Disk Arbitration" in found["missing"]
-    assert "no problems found" in sign_in(alice).get(reverse("plan", args=[row.code])).text
+    rows = open_page(sign_in(alice), "plan-handover", row).texts("//main//li")
+    assert any("No test failed" in text for text in rows)
 
 
 def test_duplicate_report_upload_is_not_stored_again(sign_in, alice, row):
