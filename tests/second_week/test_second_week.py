@@ -31,12 +31,13 @@ from tests.second_week import (
     design_actions as design,
     projects,
     sale_actions as sale,
+    stage_actions as stages,
     wave_actions as waves,
     work_actions as work,
     year_actions as year,
 )
 from tests.second_week.clock import pass_days
-from tests.second_week.invariants import INVARIANTS
+from tests.second_week.marks import marks_agree_and_are_earned
 from tests.second_week.week import Week
 from tests.support.clock import TODAY
 from tests.support.generated import count_cases
@@ -83,14 +84,16 @@ WITH_PROPOSAL = {
     sale.accept: 8,
 }
 WITH_ORDER = {sale.revise: 8, sale.accept: 6, sale.enter_start: 4, sale.publish_with_api: 4}
-AFTER_ORDER = {
-    year.import_quote: 14,
-    year.enter_delivery: 18,
-    year.send_new_dates: 40,
+ANY_YEAR = {
+    stages.mark_ordered: 20,
+    stages.undo_ordered: 10,
+    stages.pass_tests: 10,
+    stages.upload_report: 10,
     year.close_project: 10,
     year.reopen_project: 30,
     year.copy_for_another_client: 4,
 }
+AFTER_ORDER = ANY_YEAR | {year.import_quote: 14, year.enter_delivery: 18, year.send_new_dates: 40}
 
 
 def seeds(variable, count):
@@ -115,7 +118,7 @@ def finish(week, person, waiting):
     week.remember()
     next(waiting, None)
     week.look()
-    for invariant in INVARIANTS:
+    for invariant in week.invariants:
         invariant(week)
 
 
@@ -181,12 +184,24 @@ def test_what_people_entered_and_agreed_stays(seed, project, week):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds("TEST_YEARS", count_cases(28, sample=2)))
-def test_order_stands_through_a_year(project, week):
-    window = week.random.choice([[], [work.set_window]])
-    do_in_turn(week, [*window, sale.create_proposal, year.import_quote, sale.send, sale.accept])
-    do_in_turn(week, [year.enter_delivery])
+def test_order_and_marks_stand_through_a_year(seed, project, week):
+    week.invariants.append(marks_agree_and_are_earned)
+    do_in_turn(week, week.random.choice([[], [work.set_window]]))
+    if seed % 4 == 1:  # Some jobs have no proposal.
+        weights = ANY_YEAR
+    else:
+        weights = AFTER_ORDER
+        do_in_turn(week, [sale.create_proposal, year.import_quote, sale.send, sale.accept])
+        do_in_turn(week, [year.enter_delivery])
 
-    do_at_random(week, project, AFTER_ORDER, ROUNDS)
+    do_at_random(week, project, weights, ROUNDS)
 
-    do_in_turn(week, [year.reopen_project, year.finish_build, year.copy_for_another_client])
-    do_in_turn(week, [year.add_node_a_year_later])
+    work_done = [
+        stages.mark_ordered,
+        stages.finish_all_steps,
+        stages.pass_tests,
+        stages.upload_report,
+    ]
+    work_done = [action for action in work_done if week.random.random() < 0.8]
+    do_in_turn(week, [year.reopen_project, *work_done, stages.go_live])
+    do_in_turn(week, [year.copy_for_another_client, year.add_node_a_year_later])

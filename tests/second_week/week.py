@@ -13,7 +13,9 @@ from planner.core.plan import Plan
 from planner.services.project_dates import project_dates
 from planner.web.wizard.steps import tasks_step
 from tests.second_week.board import Board, parts_of_change, parts_of_migration
+from tests.second_week.invariants import INVARIANTS
 from tests.second_week.person import Person
+from tests.support.progress import listed_groups
 from tests.support.projects import reloaded
 from tests.support.stored import now
 
@@ -63,7 +65,10 @@ class Week:
         self.accepted_version, self.accepted_plan = 0, None
         self.orders = {}  # what the client agreed to, by version
         self.delivery = None  # the supplier's date
-        self.is_closed = False
+        self.is_closed = self.is_ordered = self.is_in_operation = False
+        self.report = None  # the result of the newest validation report
+        self.passed_tests = set()
+        self.invariants = list(INVARIANTS)
         self.asked_hardware = set()  # what the current action may change
 
         self.board = None
@@ -86,7 +91,7 @@ class Week:
         response = self.people[0].browser.get(url)
         page = html.fromstring(response.text)
         read_parts = parts_of_change if self.plan.is_change else parts_of_migration
-        parts = read_parts(response.context["groups"], change_plan(self.plan).tasks)
+        parts = read_parts(listed_groups(response), change_plan(self.plan).tasks)
         self.board = Board(page, parts, self.first_names, self.plan.is_change)
         self.look_at_dates()
 

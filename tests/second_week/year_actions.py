@@ -14,9 +14,7 @@ from planner.offers.purchases import purchases
 from planner.services.offers.accepted import is_accepted
 from planner.services.offers.storing import current_offer, read_offer
 from tests.second_week.clock import pass_days
-from tests.second_week.person import main_form
-from tests.second_week.work_actions import tick
-from tests.support.projects import current_status, reloaded
+from tests.support.projects import reloaded
 from tests.web.plan.test_returning_client import hardware
 from tests.web.wizard.pages import open_step, visit
 
@@ -109,18 +107,6 @@ def reopen_project(week, person):
     yield
     person.post(week.url("plan-reopen"), {})
     week.is_closed = False
-
-
-def finish_build(week, person):
-    """Complete every task, and mark the cluster or the change as in operation on Sign-off."""
-    yield
-    if week.board.open:
-        tick(week, person, week.board, week.board.steps)
-    form = person.open(week.url("plan-handover")).get_element_by_id("operation")
-    question = person.submit(form, {}).page
-    assert question is not None, "Nobody has uploaded a validation report, so the page must ask"
-    assert person.submit(main_form(question), {}) == (None, False)
-    assert current_status(week.option).stage == "operation"
 
 
 def copy_for_another_client(week, person):

@@ -1,0 +1,72 @@
+"""What earns the marks of the stages: the order, the steps, the tests and going into operation."""
+
+from tests.second_week.person import main_form
+from tests.second_week.work_actions import tick
+from tests.support.stages import upload_report as store_report
+
+ORDER, TESTS, SIGN_OFF = "plan-documents-order", "plan-documents-tests", "plan-handover"
+OPEN_BOXES = "//*[@id='ticks']//input[@name='done']/@value"
+
+
+def _press(week, person, route, name, value):
+    """Select a button if the page has it, and return whether the product took it."""
+    buttons = person.open(week.url(route)).xpath(
+        f"//main//button[@name='{name}'][@value='{value}']"
+    )
+    if not buttons:
+        return False
+    yield
+    return not person.submit(next(buttons[0].iterancestors("form")), {name: value}).has_warning
+
+
+def mark_ordered(week, person):
+    if (yield from _press(week, person, ORDER, "stage", "ordered")):
+        week.is_ordered = True
+
+
+def undo_ordered(week, person):
+    if (yield from _press(week, person, ORDER, "undo", "ordered")):
+        week.is_ordered = False
+
+
+def finish_all_steps(week, person):
+    """Complete every step, including those of a migration that belong to no task."""
+    yield
+    week.look()
+    if week.board.open:
+        tick(week, person, week.board, week.board.steps)
+    page = person.open(week.url("plan-documents-progress"))
+    person.submit(page.get_element_by_id("ticks"), {"done": page.xpath(OPEN_BOXES)})
+
+
+def pass_tests(week, person):
+    """Pass all open acceptance tests, or all but one."""
+    page = person.open(week.url(TESTS))
+    boxes = page.xpath(OPEN_BOXES)[week.choose([0, 0, 1]) :]
+    if not boxes:
+        return
+    yield
+    if not person.submit(page.get_element_by_id("ticks"), {"done": boxes}).has_warning:
+        week.passed_tests.update(map(key_of, boxes))
+
+
+def key_of(box):
+    return box.partition(":")[2].partition(" ")[0]
+
+
+def upload_report(week, person):
+    yield
+    week.report = week.choose(["passed", "passed", "failed"])
+    store_report(week.option, person.user, failed=week.report == "failed")
+
+
+def go_live(week, person):
+    """Mark the cluster or the change as in operation, which asks first unless nothing is open."""
+    form = person.open(week.url(SIGN_OFF)).get_element_by_id("operation")
+    yield
+    question = person.submit(form, {}).page
+    if question is None:
+        assert week.report == "passed" and not week.board.open, "The page did not ask"  # noqa: PT018
+    else:
+        assert person.submit(main_form(question), {}) == (None, False)
+    week.is_in_operation = True
