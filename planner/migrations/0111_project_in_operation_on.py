@@ -18,5 +18,16 @@ class Migration(migrations.Migration):
             name="in_operation_on",
             field=models.DateField(blank=True, null=True),
         ),
+        migrations.AddField(
+            model_name="project",
+            name="marked_plan",
+            field=models.ForeignKey(
+                blank=True,
+                null=True,
+                on_delete=models.SET_NULL,
+                related_name="+",
+                to="planner.plan",
+            ),
+        ),
         migrations.RunPython(expire_statuses, migrations.RunPython.noop),
     ]

@@ -6,7 +6,13 @@ from functools import cached_property
 from planner.models import Plan as PlanRow
 from planner.rules.stages import STAGES, Stage
 from planner.services.plans.design_state import DesignState, design_state, question_counts
-from planner.services.projects.plan_stage import NEXT_MILESTONE, PlanStage, plan_stage, public_stage
+from planner.services.projects.plan_stage import (
+    NEXT_MILESTONE,
+    PlanStage,
+    is_published_as_built,
+    plan_stage,
+    public_stage,
+)
 from planner.services.projects.progress import Progress
 from planner.services.projects.status import ProjectStatus
 from planner.services.projects.status_cache import status_of
@@ -58,10 +64,10 @@ class Job:
             return {plan_id: self.sale.progress[plan_id] for plan_id in self.sale.cluster_ids}
         return {self.row.pk: self.progress} if self.progress else {}
 
-    @property
+    @cached_property
     def is_past_build(self) -> bool:
         """Return whether the cluster is built, whether or not its steps were recorded."""
-        return self.stage.is_built or self.row.stage == "handover"
+        return self.stage.is_built or is_published_as_built(self.row)
 
     @cached_property
     def questions(self) -> dict[str, int]:
@@ -73,7 +79,7 @@ class Job:
 
     @property
     def milestone(self) -> Stage | None:
-        return None if self.is_closed else NEXT_MILESTONE.get(self.stage)
+        return NEXT_MILESTONE.get(self.stage)
 
     @cached_property
     def due_count(self) -> int:

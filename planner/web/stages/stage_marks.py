@@ -68,7 +68,7 @@ def _checks(job: Job, design: Mark) -> Mark:
         return findings
     if not design.is_done:
         return Mark("passed" if design.state == "passed" else "ahead", "The design is not complete")
-    return questions_mark(job) if job.due_count else findings
+    return _unless_closed(job, questions_mark(job)) if job.due_count else findings
 
 
 def _proposal(job: Job, sale: ProjectStatus) -> Mark:
@@ -119,7 +119,7 @@ def _build(job: Job) -> Mark:
     if mark.is_done and unfinished:
         others = pluralize(unfinished, "other cluster has", "other clusters have")
         state: State = "passed" if job.stage.is_in_operation else "current"
-        return replace(mark, state=state, summary=f"Done here, but {others} open steps")
+        return replace(mark, state=state, summary=f"This cluster is built, but {others} open steps")
     return mark
 
 

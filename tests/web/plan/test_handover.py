@@ -179,3 +179,21 @@ def test_viewers_and_guests_cannot_mark_a_cluster(team, alice, bob):
         assert not open_page(browser, "plan-handover", row).tree.xpath("//main//button")
         assert browser.post(reverse("plan-handover", args=[row.code]), values).status_code == 404
     assert stage_of(row) is PlanStage.BUILT
+
+
+def test_change_or_unbuilt_cluster_goes_into_operation_only_through_sign_off(web, team, alice):
+    _, change = a_running_project(team, alice, with_node("HD-HV1", memory_gib=768))
+
+    for row in (change, job_at("design", team, alice)):
+        response = web.post(reverse("plan-stage", args=[row.code]), {"stage": "operation"})
+
+        assert response.url == reverse("plan-handover", args=[row.code])
+        assert current_status(row).stage == "draft"
+
+
+def test_page_warns_before_an_unbuilt_option_displaces_the_built_one(web, team, alice):
+    first = job_at("design", team, alice)
+    complete_steps(add_option(row=first, by=alice), alice, slice(20))
+
+    for route in ("plan-documents-order", "plan-handover"):
+        assert "option B has more completed steps" in main_text(open_page(web, route, first))

@@ -37,6 +37,7 @@ from tests.support.stages import (
     publish_plan,
     submit,
     summaries,
+    two_clusters,
     upload_report,
 )
 from tests.web.wizard.pages import text_of, visit
@@ -296,3 +297,70 @@ def test_order_waits_on_the_supplier_until_the_delivery_date(web, team, alice):
     with time_machine.travel(timezone.now() + datetime.timedelta(days=200)):
         web.force_login(alice)
         assert list_group(web, row) == "Action required"
+
+
+def mark_ordered(web, row):
+    return submit(open_page(web, "plan-documents-order", row), "Mark as ordered")
+
+
+def test_order_is_no_acceptance_and_tells_the_guest_of_another_option_nothing(web, alice, sound):
+    other = add_option(row=sound, by=alice)
+    guest = editing_guest(sound)
+    before = main_text(open_page(guest, "plan", sound))
+
+    mark_ordered(web, other)
+
+    assert reloaded(sound).project.accepted is None
+    assert main_text(open_page(guest, "plan", sound)) == before
+
+
+def test_tick_for_the_order_stays_with_the_option_that_was_ordered(web, alice, sound):
+    mark_ordered(web, sound)
+    other = add_option(row=reloaded(sound), by=alice)
+    assert header_marks(open_page(web, "plan", other))["order"] == "passed"
+
+    Order(other, alice).accept()
+
+    assert marks(web, other)["order"] == "current"
+    assert "Option A was marked as ordered" in open_page(web, "plan-documents-order", other).text
+    mark_ordered(web, other)
+    assert marks(web, other)["order"] == "done"
+
+
+def test_closing_a_project_does_not_answer_its_questions(web, team, alice):
+    row = job_at("ordered", team, alice, quick_start({"client": "Northwind"}))
+
+    set_closed(row=row, is_closed=True, by=alice)
+
+    assert marks(web, row)["checks"] == "passed"
+
+
+def test_as_built_version_of_a_former_client_finishes_nothing(web, alice, sound):
+    publish_plan(sound, alice, "as_built")
+    assert marks(web, sound)["build"] == "passed"
+
+    def for_wingtip(plan):
+        return replace(plan, client=replace(plan.client, name="Wingtip"))
+
+    save(sound, alice, for_wingtip, client_change="different")
+
+    assert marks(web, sound)["build"] == "ahead"
+    assert "Published as version" not in open_page(web, "plan-handover", sound).text
+
+
+def test_proposal_that_follows_the_order_can_still_be_sent(web, alice, sound):
+    mark_ordered(web, sound)
+    Order(sound, alice).publish()
+
+    submit(open_page(web, "plan", sound), "I sent the PDF myself")
+
+    assert text_of(list_row(web, sound).find_class("line-state")[0]) == "Sent"
+
+
+def test_plans_opens_the_cluster_that_has_a_problem(web, team, alice):
+    _, dmz = two_clusters(team, alice)
+
+    save(dmz, alice, with_node("HV02", windows_server="2016"))
+
+    assert marks(web, dmz)["checks"] == "unsupported"
+    assert list_row(web, dmz).find_class("badge-verdict")
