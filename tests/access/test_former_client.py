@@ -164,7 +164,7 @@ def test_overview_hides_former_clients_report_results_from_guest(
     cluster_reports.store_cluster_report(
         row=row, data=report_bytes(PLAN), file_name="a.json", by=alice
     )
-    results = ("Validation: 1 failed", "Running cluster:")
+    results = ("1 validation test failed", "Running cluster:")
     before = sign_in(alice).get(plan_url("plan", row)).text
     change_client()
 

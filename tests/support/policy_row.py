@@ -59,6 +59,7 @@ class Row:
     mine: bool = False
     read_only: int | None = None
     guests: bool = True  # whether guests have access according to their role
+    guests_post: bool = True  # false if guests may open the page, but only the team may submit it
     strangers: tuple[int, int] | None = None  # GET and POST status when signed out
     otherwise: int = 405  # the response to other methods
 

@@ -1,7 +1,6 @@
 """Tests that a project's open options share a title and a workload, however they are saved."""
 
 import json
-import re
 from dataclasses import replace
 
 import pytest
@@ -20,6 +19,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.vm_uploads import request_reading
 from planner.services.worker import run_batch
 from tests.support.exports import rvtools, vm_row
+from tests.support.jobs import open_page
 from tests.support.pages import form_data
 from tests.support.projects import a_project, accept, release
 from tests.support.stored import now
@@ -327,15 +327,12 @@ def test_undo_is_marked_in_option_that_inherited_the_save(web, alice, project):
     ]
 
 
-def test_recent_activity_leads_with_storage_type_and_is_cut_at_a_word(web, project):
-    summary = fresh(project["B"]).revisions.first().summary
+def test_summary_in_history_leads_with_storage_type(web, project):
+    page = open_page(web, "plan-history", project["B"])
 
-    page = web.get(reverse("plan", args=[project["B"].code])).text
+    newest = page.texts("//tr[@data-kind='revision']/td[1]")[0]
 
-    shown = re.search(r"Revision 2</a>: (.*?)…</p>", page)[1]
-    assert "iSCSI → Storage Spaces Direct" in summary.split("; ")[0]
-    assert summary.startswith(shown)
-    assert summary[len(shown)] in " ;:,"
+    assert "iSCSI → Storage Spaces Direct" in newest.split("; ")[0]
 
 
 @pytest.mark.parametrize(

@@ -15,6 +15,7 @@ from planner.sizing import quick_start
 from planner.web.findings.findings import build_plan_heading
 from tests.documents.conftest import INFO
 from tests.support.running import running_cluster
+from tests.support.stages import summaries
 
 CERTIFIED = {"certification": "server certified, NIC certified, array certified"}
 UNCERTIFIED = {"certification": "NIC not certified"}
@@ -29,9 +30,11 @@ def test_risk_does_not_hide_unchecked_certification(web, team, alice, answers, l
     plan = quick_start({"client": "Contoso", "switches": 1, **answers})
     row = create_plan(team=team, plan=plan, by=alice)
 
-    for url in (reverse("plans"), row.get_absolute_url()):
+    for url in (reverse("plans"), reverse("plan-history", args=[row.code])):
         page = html.fromstring(web.get(url).text)
         assert page.xpath("//*[@class='badge-verdict']/text()") == [label]
+    is_conditional = "only if the hardware is certified" in summaries(web, row)["checks"]
+    assert is_conditional == ("if certified" in label)
     assert cover(plan, check(plan), INFO).verdict_label == label
 
 

@@ -19,6 +19,7 @@ from planner.services.plans.today import plan_change
 from planner.services.proposal_links import ensure_client_link
 from planner.sizing import quick_start
 from tests.support.projects import a_running_project, accept, current_status, release, reloaded
+from tests.support.stages import summaries
 from tests.web.wizard.pages import browser_of, plan_empty_change, press, visit
 
 pytestmark = pytest.mark.django_db
@@ -50,11 +51,10 @@ def close(web, row):
 
 
 def listed(web, **query):
-    """Return the group and the stage of the only project on the Plans page."""
+    """Return the group and the state, if any, of the only project on the Plans page."""
     page = visit(web, reverse("plans"), **query)
     (group,) = page.texts("//tr[@class='group']/th")
-    (stage,) = page.texts("//*[@class='stage']")
-    return group.removesuffix(" (1)"), stage
+    return group.removesuffix(" (1)"), "".join(page.texts("//*[@class='line-state']"))
 
 
 def test_declined_proposal_is_called_declined_and_offers_closing(web, row, sent, alice):
@@ -63,8 +63,8 @@ def test_declined_proposal_is_called_declined_and_offers_closing(web, row, sent,
     page = overview(web, row)
 
     assert listed(web) == ("Action required", "Declined")
-    assert page.texts("//*[@aria-current='step']")[0].startswith("Declined")
-    assert "Close project" in page.texts("//*[@class='turn']//button")
+    assert summaries(web, row)["proposal"].startswith("Declined")
+    assert "Close project" in page.texts("//*[@class='home-next']//button")
 
 
 @pytest.mark.parametrize("state", ["draft", "expired", "declined", "accepted"])
@@ -82,7 +82,7 @@ def test_any_project_can_be_closed_found_and_reopened(web, row, alice, state):
 
         assert listed(web, q="elm") == ("No action required", "Closed")
         assert "Elm Clinic" in visit(web, reverse("search"), q="elm clinic").text
-        assert page.texts("//*[@class='turn']//button") == ["Reopen project"]
+        assert page.texts("//*[@class='home-next']//button") == ["Reopen project"]
         press(page, "Reopen project")
         assert (listed(web), current_status(row)) == (before, status)
     assert before[0] == "Action required"

@@ -39,9 +39,9 @@ def address(row, **query):
     return reverse("plan-comments", args=[row.code], query=query or None)
 
 
-def comments_tab(web, row):
+def comments_link(web, row):
     page = html.fromstring(web.get(row.get_absolute_url()).text)
-    return page.xpath("normalize-space(//nav//a[contains(., 'Comments')])")
+    return page.xpath("normalize-space(//main//a[contains(@href, '/comments/')])")
 
 
 def say(user, row, text="Why?", about="", **options):
@@ -91,7 +91,7 @@ def test_new_comment_is_attached_to_field_and_counted_as_unresolved(row, bob, al
     assert PlanRow.objects.get().open_comments == {"networks": 1}
     web = web_of(alice)
     assert ">1 comment</a>" in web.get(reverse("plan-networks", args=[row.code])).text
-    assert comments_tab(web, row) == "Comments 1 open"
+    assert comments_link(web, row) == "1 open comment"
     assert "LAN: VLAN" in web.get(address(row)).text
     assert Event.objects.get().kind == "comment.made"
 
@@ -292,6 +292,7 @@ def test_html_in_comment_text_is_escaped(row, alice):
 
 def test_comments_page_query_count_is_constant(row, alice):
     web = web_of(alice)
+    web.get(address(row))  # The first view stores what the header's marks need.
     counts = []
     for _ in range(2):
         say(alice, row)
@@ -317,7 +318,7 @@ def test_guest_reads_and_answers_only_comments_shared_with_guests(row, alice, bo
     said = ("Between us", "For everybody", "say?", "Ask the vendor", "Thank you")
     assert [each in theirs for each in said] == [False, True, True, True, True]
     assert [each in ours for each in said] == [True] * 5
-    assert comments_tab(web_of(mallory), row) == "Comments 2 open"
+    assert comments_link(web_of(mallory), row) == "2 open comments"
 
 
 def test_guest_cannot_read_or_answer_team_only_comment(row, alice, mallory):
@@ -341,7 +342,7 @@ def test_comments_page_shows_comments_from_all_options_of_the_project(team, alic
         page = web.get(address(row)).text
         assert all(each in page for each in ("About the array", "About the drives"))
         assert all(f"Option {letter}</span>" in page for letter in project)
-        assert comments_tab(web, row) == "Comments 2 open"
+        assert comments_link(web, row) == "2 open comments"
     drives = Comment.objects.get(plan=project["B"])
     answered = web.post(
         reverse("plan-comment", args=[project["A"].code, drives.pk]),

@@ -19,6 +19,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.verdicts import report_of
 from planner.services.releases import release_plan
 from planner.sizing import quick_start
+from planner.web.plan.history import HistoryEntry
 from tests.support.builders import example
 
 pytestmark = pytest.mark.django_db
@@ -43,18 +44,23 @@ def address(name, row, *numbers, **query):
     return reverse(name, args=[row.code, *numbers], query=query)
 
 
+def revision_entries(page):
+    (day,) = page.context["days"]
+    return [entry for entry in day.entries if isinstance(entry, HistoryEntry)]
+
+
 def test_history_lists_every_revision_with_author_and_summary(row, sign_in, alice):
     page = sign_in(alice).get(address("plan-history", row))
 
-    (day,) = page.context["days"]
-    told = [(e.revision.number, e.who, e.revision.summary) for e in day.entries]
+    entries = revision_entries(page)
+    told = [(e.revision.number, e.who, e.revision.summary) for e in entries]
     assert told == [
         (4, "Bob", "Title: Third \u2192 Fourth"),
         (3, "Bob", "Title: Second \u2192 Third"),
         (2, "Bob", "Title changed"),  # the original title is too long for the summary
         (1, "Alice", "Created"),
     ]
-    assert [release.number for entry in day.entries for release in entry.releases] == [1]
+    assert [release.number for entry in entries for release in entry.releases] == [1]
 
 
 def test_history_shows_verdict_only_for_revisions_that_were_checked_against_rules(
@@ -65,9 +71,9 @@ def test_history_shows_verdict_only_for_revisions_that_were_checked_against_rule
 
     page = sign_in(alice).get(address("plan-history", row))
 
-    (day,) = page.context["days"]
     verdict = PlanRow.objects.get().verdict
-    assert [entry.verdict for entry in day.entries] == [verdict, verdict, None, None, verdict]
+    verdicts = [entry.verdict for entry in revision_entries(page)]
+    assert verdicts == [verdict, verdict, None, None, verdict]
 
 
 def test_history_labels_verdict_as_all_stages_if_it_was_stored_without_project_stage(
@@ -78,7 +84,7 @@ def test_history_labels_verdict_as_all_stages_if_it_was_stored_without_project_s
 
     page = sign_in(alice).get(address("plan-history", row))
 
-    stages = {entry.revision.number: entry.stage for entry in page.context["days"][0].entries}
+    stages = {entry.revision.number: entry.stage for entry in revision_entries(page)}
     assert (stages[3], stages[2]) == (None, "proposal")
     assert page.text.count('<span class="muted">all stages</span>') == 1
 
@@ -218,7 +224,7 @@ def test_documents_page_links_to_changes_since_previous_release(row, sign_in, al
 
     page = sign_in(alice).get(address("plan-documents", row)).text
 
-    assert "Compare the plan with build plan version 1," in page
+    assert "The differences from build plan version 1," in page
     assert address("plan-history-comparison", row, **{"from": 2}) in page
 
 
@@ -231,8 +237,9 @@ def test_history_groups_one_persons_consecutive_wizard_steps(row, sign_in, alice
 
     page = sign_in(alice).get(address("plan-history", row))
 
-    runs = [[each.revision.number for each in run] for run in page.context["days"][0].runs]
-    assert runs == [[8], [7], [6, 5], [4], [3], [2], [1]]
+    runs = [run for run in page.context["days"][0].runs if isinstance(run[0], HistoryEntry)]
+    numbers = [[each.revision.number for each in run] for run in runs]
+    assert numbers == [[8], [7], [6, 5], [4], [3], [2], [1]]
     assert "Revisions 5 to 6" in page.text
     assert '?to=5">Revision 5</a>: 4 nodes' in page.text
 
@@ -268,8 +275,8 @@ def test_history_hides_record_of_assumed_values_in_stored_summary(web, row, stor
 
     page = web.get(address("plan-history", row))
 
-    assert page.context["days"][0].entries[0].revision.summary == shown
-    assert "assumed value" not in web.get(address("plan", row)).text
+    assert revision_entries(page)[0].revision.summary == shown
+    assert "assumed value" not in page.text
 
 
 def test_history_says_that_supported_depends_on_certification(web, team, alice):

@@ -24,6 +24,7 @@ from tests.support.jobs import (
     three_nic_plan,
 )
 from tests.support.projects import a_running_project, current_status, reloaded, with_node
+from tests.support.stages import go_live, summaries
 from tests.web.wizard.pages import Page, open_step, press
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
@@ -75,7 +76,7 @@ def test_fixes_from_pages_that_stayed_open_do_not_rewrite_the_record(web, team, 
     step = open_step_fix(web, row)
     step_review = step.submit("Apply the fix")
     for built in (row, with_setting):
-        web.post(reverse("plan-stage", args=[built.code]), {"stage": "operation"})
+        go_live(web, built)
 
     press(last_step, "Review the changes")
     press(preview, "Apply the fix")
@@ -163,7 +164,7 @@ def test_recorded_work_advances_a_job_without_a_proposal(web, team, alice):
 
     assert open_page(web, "plan-wizard-result", row).texts("//h1") == ["The cluster has been built"]
     assert "Create a proposal" not in web.get(reverse("plans")).text
-    press(open_page(web, "plan", row), "Mark as in operation")
+    go_live(web, row)
     assert current_status(row).stage == "operation"
 
 
@@ -206,7 +207,7 @@ def test_option_that_was_never_built_needs_nothing(web, team, alice):
         assert "before the handover" not in text, route
         assert "to answer before" not in text, route
         assert "has been built" not in text, route
-    assert open_page(web, "plan", other).texts("//h2[@id='next']") == ["Continue working in Today"]
+    assert open_page(web, "plan", other).texts("//h1") == ["Continue working in Today"]
 
 
 def test_guests_pages_and_fixes_are_the_same_at_every_stage_of_the_sale(team, alice):
@@ -220,9 +221,9 @@ def test_guests_pages_and_fixes_are_the_same_at_every_stage_of_the_sale(team, al
         pages.append(open_step_fix(guest, row).submit("Apply the fix"))
         assert pages[-1].is_review
         assert reloaded(row).version == row.version
-        verdict = open_page(guest, "plan", row).texts("//p[@class='plan-verdict']")
+        checks = summaries(guest, row)["checks"]
         link = open_link(client_link(row, alice, shows="all"))
-        seen.append([verdict, link.texts("//p[@class='shared-verdict']"), *map(main_text, pages)])
+        seen.append([checks, link.texts("//p[@class='shared-verdict']"), *map(main_text, pages)])
 
     assert all(texts == seen[0] for texts in seen)
 
@@ -286,10 +287,9 @@ def test_option_that_was_not_built_never_goes_into_operation(web, team, alice, d
     built = add_option(row=unbuilt, by=alice)
     complete_steps(unbuilt, alice, slice(desk_checks))
     complete_steps(built, alice)
-    overview = open_page(web, "plan", unbuilt)
-    assert overview.follow("View build steps").row == built
+    assert open_page(web, "plan", unbuilt).follow("Open the sign-off").row == built
 
-    press(overview, "Mark as in operation")
+    go_live(web, built)
     web.post(reverse("plan-change", args=[unbuilt.code]), {"choices": "yes", "planned": "other"})
 
     assert plan_stage(reloaded(built)).is_in_operation

@@ -10,7 +10,7 @@ from planner.services.moves import change_settings
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.saving import create_plan
 from planner.sizing import quick_start
-from tests.support.builders import a_plan, example
+from tests.support.builders import a_plan
 from tests.support.exports import rvtools, vm_row
 from tests.support.vm_imports import add_export
 
@@ -34,18 +34,6 @@ def test_running_cluster_has_no_build_progress_or_waves(web, team, alice, scenar
     progress = reverse("plan-documents-progress", args=[row.code])
     assert (progress in page) == (scenario == "new_cluster")
     assert reverse("plan-move", args=[row.code]) not in page
-
-
-def test_plan_list_names_the_proposal_stage_only_with_a_proposal(web, team, alice):
-    plan = example("iscsi-2node-2025")
-    nodes = tuple(replace(node, update_level=None) for node in plan.nodes)
-    row = create_plan(team=team, plan=replace(plan, nodes=nodes), by=alice)
-
-    before = web.get("/", follow=True).text
-    create_first_offer(row=row, by=alice)
-
-    assert "Proposal stage" not in before
-    assert "Proposal stage" in web.get("/", follow=True).text
 
 
 def test_existing_hosts_are_those_of_the_imported_clusters(web, team, alice):

@@ -25,6 +25,7 @@ from planner.services.validation import store_validation_report
 from planner.validation.report import ReportedTest, ValidationReport
 from tests.support.builders import a_node
 from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
+from tests.support.stages import summaries
 
 pytestmark = pytest.mark.django_db
 
@@ -184,8 +185,9 @@ def test_accepted_prices_ignore_later_changes_to_draft_offer(sign_in, alice, pro
     for page in pages:
         assert [each.price for each in page.context["options"]] == ["7", "14"]
         assert [each.state for each in page.context["options"]] == ["Not chosen", "Accepted"]
-        assert re.search(r"was accepted \(option B, (\w+ )?14 excluding tax\)", page.text)
-    assert [bool(page.context["track"]) for page in pages] == [False, True]
+    rejected, accepted = (summaries(sign_in(alice), project[key])["proposal"] for key in "AB")
+    assert rejected == "Not chosen"
+    assert re.match(r"Accepted on .+, option B, (\w+ )?14 excluding tax", accepted)
 
 
 def test_search_leads_to_accepted_option_unless_only_another_one_matches(sign_in, alice, project):

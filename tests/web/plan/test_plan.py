@@ -1,6 +1,5 @@
-"""Tests for the plan overview page: verdict, figures, next step, open questions and activity."""
+"""Tests for a plan's home page, its next step, the open questions and the memory chart."""
 
-import html
 import re
 from dataclasses import replace
 from urllib.parse import urljoin
@@ -30,7 +29,10 @@ from planner.web.grid.memory_chart import chart_memory
 from planner.web.plan.next_step import next_step
 from planner.web.sharing.plan_overview import verdict_text
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm, an_array, example
+from tests.support.jobs import open_page
+from tests.support.pages import texts
 from tests.support.projects import current_status
+from tests.web.wizard.pages import visit
 
 NAMES = sorted(file.stem for file in EXAMPLES.glob("*.json"))
 CODE = UUID(int=7)
@@ -73,10 +75,6 @@ def test_pluralize_formats_count_with_singular_or_plural_noun(number, expected):
     assert pluralize(number, "switch") == expected
 
 
-def figures(answer):
-    return [plain(f"{each.value} {each.label}") for each in answer.context["figures"]]
-
-
 def wizard_url(answer, step):
     return reverse("plan-wizard", args=[answer.context["row"].code, step])
 
@@ -87,7 +85,7 @@ def test_next_step_of_unbuildable_plan_is_to_resolve_findings(hub):
     step = answer.context["next"]
     review = reverse("plan-findings", args=[answer.context["row"].code])
     assert (step.title, step.url) == ("Resolve 20 findings", f"{review}#findings")
-    assert 'data-verdict="not_buildable"' in answer.text
+    assert answer.context["marks"]["Checks"].level == rules.Level.BLOCKER
 
 
 def test_verdict_ignores_open_questions_that_are_due_only_at_later_project_stages(hub):
@@ -97,46 +95,12 @@ def test_verdict_ignores_open_questions_that_are_due_only_at_later_project_stage
     answer = hub(replace(plan, nodes=nodes))
 
     assert rules.check(replace(plan, nodes=nodes)).verdict == "incomplete"
-    assert "Supported if certified</span> The cluster can be built as planned." in " ".join(
-        answer.text.split()
-    )
+    assert answer.context["marks"]["Checks"].is_done
+    assert "Supported only if the hardware is certified" in answer.text
     assert answer.context["next"].title.startswith("Create a proposal for ")
     assert "certification still needs to be checked" in answer.context["next"].text
     assert answer.context["next"].alternative.url == wizard_url(answer, "certification")
     assert "The design is complete" not in answer.text
-    assert "question" not in figures(answer)[-1]
-
-
-@pytest.mark.parametrize(
-    ("sizes", "nodes", "memory"),
-    [
-        ({"vm_gib": 100}, "2 nodes, sized for N+1", "100% memory used with 1 node down"),
-        ({"vm_gib": 100.25}, "2 nodes, N+1 not met", "101% memory used with 1 node down"),
-        ({"vm_gib": 50, "failures": 0}, "2 nodes", "25% memory used"),
-        (
-            {"vm_gib": 80, "growth": 50},
-            "2 nodes, N+1 not met",
-            "80% memory used with 1 node down, 120% after growth",
-        ),
-    ],
-    ids=["exactly full", "just too large", "no failure tolerated", "too large after growth"],
-)
-def test_figures_state_redundancy_and_memory_use_after_failures(hub, sizes, nodes, memory):
-    assert figures(hub(a_sized_plan(**sizes)))[:3] == [nodes, "1 VM", memory]
-
-
-def test_figures_claim_the_loss_of_a_room_only_if_the_other_room_suffices(hub):
-    plan = quick_start({"rooms": 2, "nodes": 4, "vms": "40 x 2/16/100", "growth": 10})
-    smaller = replace(plan, nodes=tuple(replace(node, memory_gib=384) for node in plan.nodes))
-
-    assert figures(hub(plan))[0] == "4 nodes, sized for the loss of a room"
-    assert figures(hub(smaller))[0] == "4 nodes, sized for N+1"
-
-
-def test_figures_claim_no_redundancy_when_sizes_are_missing(hub):
-    answer = hub(a_plan(a_node("HV01"), a_node("HV02"), vms=(a_vm(),)))
-
-    assert figures(answer)[:3] == ["2 nodes", "1 VM", "\N{EN DASH} memory used with 1 node down"]
 
 
 @pytest.mark.parametrize(
@@ -161,36 +125,26 @@ def test_next_step_is_to_send_proposal_only_to_named_production_client(
     assert [next_step(row, status).title for status in statuses] == titles
 
 
-def test_sales_pipeline_appears_once_proposal_exists(web, hub):
+def test_proposal_stage_begins_once_a_proposal_exists(web, hub):
     before = hub(an_example("iscsi-2node-2025"))
     code = before.context["row"].code
 
     web.post(reverse("plan-proposal", args=[code]))
 
     after = web.get(reverse("plan", args=[code]))
-    for text in ("Project stages", "Action required since"):
-        assert (text in before.text, text in after.text) == (False, True)
-
-
-def test_plan_without_proposal_says_since_when_it_has_been_in_its_stage(web, team, alice):
-    row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)
-    release = release_plan(row=row, by=alice, status="as_built")
-
-    page = web.get(reverse("plan", args=[row.code])).text
-
-    assert f'Built since <time datetime="{release.issued_at:%Y-%m-%d}' in page
-    assert "Project stages" not in page
+    states = [page.context["marks"]["Proposal"].state for page in (before, after)]
+    assert states == ["ahead", "current"]
 
 
 def next_title(web, row):
     return web.get(reverse("plan", args=[row.code])).context["next"].title
 
 
-def test_next_step_after_as_built_release_is_still_to_import_validation_report(web, team, alice):
+def test_next_step_after_as_built_release_is_still_to_upload_validation_report(web, team, alice):
     row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)
     release_plan(row=row, by=alice, status="as_built")
 
-    assert next_title(web, row) == "Import the validation report"
+    assert next_title(web, row) == "Upload the validation report"
 
 
 def test_user_asked_to_review_plan_sees_approving_revision_as_next_step(team, alice, bob, sign_in):
@@ -199,25 +153,6 @@ def test_user_asked_to_review_plan_sees_approving_revision_as_next_step(team, al
     request_review(row=row, by=alice, reviewers=[bob])
 
     assert next_title(sign_in(bob), row) == "Approve revision 1"
-
-
-def test_overview_links_to_recommended_changes_and_open_questions(hub):
-    answers = Answers(
-        client="Contoso",
-        windows_server="2022",
-        nodes=2,
-        nics=((25, "none"),) * 2,
-        storage="iscsi",
-        vms=(vm_row(count=20, vcpus=4, memory_gib=16, disk_gib=100),),
-        domain="contoso.com",
-        subnet="10.20.10.0/24",
-    )
-
-    answer = hub(derive(answers))
-
-    for route in ("plan-changes", "plan-questions"):
-        url = reverse(route, args=[answer.context["row"].code])
-        assert f'href="{url}"' in answer.text, url
 
 
 def test_next_step_names_uncertified_component(hub):
@@ -236,9 +171,8 @@ def test_next_step_names_uncertified_component(hub):
     refused = Certification(status="not_certified")
     nodes = tuple(replace(node, certification=refused) for node in plan.nodes)
 
-    page = hub(replace(plan, nodes=nodes)).text
+    (step,) = texts(hub(replace(plan, nodes=nodes)), "//*[@class='home-next']")
 
-    step, _ = page.partition('<section class="turn"')[2].split("</section>", 1)
     assert re.search(r"Server HV01 is not certified .* The same applies in 1 other place", step)
 
 
@@ -303,8 +237,8 @@ def test_overview_links_to_every_place_and_action(hub):
 
     code = answer.context["row"].code
     design = reverse("plan-wizard", args=[code, "project"])
-    areas = ("findings", "proposal", "documents")
-    more = ("history", "access", "comments", "duplicate", "delete", "failures")
+    areas = ("findings", "proposal", "documents-order", "documents", "handover")
+    more = ("history", "access", "comments", "duplicate", "delete", "json", "wizard-all")
     for url in (design, *(reverse(f"plan-{name}", args=[code]) for name in areas + more)):
         assert f'href="{url}"' in answer.text, url
 
@@ -312,7 +246,7 @@ def test_overview_links_to_every_place_and_action(hub):
 def test_overview_offers_every_diagram_as_svg_file(web, hub):
     answer = hub(an_example("article-fc"))
 
-    files = re.findall(r'href="([^"]+\.svg)">([^<]+)<', answer.text)
+    files = re.findall(r'href="([^"]+\.svg)">([^<]+) \(SVG\)<', answer.text)
 
     assert [title for _, title in files] == [
         "Cluster overview",
@@ -329,7 +263,7 @@ def test_overview_offers_every_diagram_as_svg_file(web, hub):
         assert web.get(url).text.startswith("<svg ")
 
 
-def test_activity_lists_revisions_releases_and_visible_comments(sign_in, team, alice, bob, mallory):
+def test_history_lists_revisions_releases_and_visible_comments(sign_in, team, alice, bob, mallory):
     row = create_plan(team=team, plan=an_example("iscsi-2node-2025"), by=alice)
     start_thread(row=row, text="Who orders?", by=bob, section="nodes", for_guests=False)
     start_thread(row=row, text="Which rack?", by=bob, section="nodes", for_guests=True)
@@ -337,11 +271,10 @@ def test_activity_lists_revisions_releases_and_visible_comments(sign_in, team, a
     Guest.objects.create(plan=row, user=mallory, role="viewer")
 
     def events(visitor):
-        page = sign_in(visitor).get(reverse("plan", args=[row.code]))
-        return [(each.title, each.text) for each in page.context["events"]]
+        return open_page(sign_in(visitor), "plan-history", row).texts("//tr[@data-kind]/td[1]")
 
-    release, revision = ("Version 1", "For approval"), ("Revision 1", "Created")
-    which, who = ("Comment on Nodes", "Which rack?"), ("Comment on Nodes", "Who orders?")
+    release, revision = "Published: for approval", "Created"
+    which, who = "On Nodes “Which rack?”", "On Nodes “Who orders?”"
     assert events(alice) == [release, which, who, revision]
     assert events(mallory) == [release, which, revision]
 
@@ -455,18 +388,18 @@ def test_frequent_tasks_are_a_few_clicks_from_the_overview(web, team, alice):
     start = reverse("plan", args=[row.code])
 
     def follow(address, text):
-        links = re.findall(
-            rf'<a (?:[^>]* )?href="([^"]+)"[^>]*>\s*{text}\s*<', web.get(address).text
+        links = visit(web, address).tree.xpath(
+            "//a[starts-with(normalize-space(), $text)]/@href", text=text
         )
-        return urljoin(address, html.unescape(links[0]))
+        return urljoin(address, links[0])
 
-    design, failures = follow(start, "Design"), follow(start, "Simulate a failure")
-    servers = follow(follow(design, "<b>Nodes"), "Each node")
-    networks = follow(follow(design, "<b>Networking"), "Networks and VLANs")
-    questions = follow(follow(start, "Checks"), "Open questions")
+    design, checks = follow(start, "Design"), follow(start, "Checks")
+    servers = follow(follow(design, "Nodes"), "Each node")
+    networks = follow(follow(design, "Networking"), "Networks and VLANs")
+    failures, questions = follow(checks, "Failures"), follow(checks, "Open questions")
     assert 'data-label="VLAN"' in web.get(networks).text
     assert 'name="networks-0-vlan"' in web.get(networks).text
-    assert "Restore SW-LAN-A" in web.get(follow(failures, "<title>Fail SW-LAN-A")).text
+    assert "Restore SW-LAN-A" in web.get(follow(failures, "Fail SW-LAN-A")).text
     assert 'name="nodes-0-serial"' in web.get(servers).text
     assert "Create question link" in web.get(follow(questions, "Ask the client")).text
 
@@ -493,13 +426,13 @@ def test_next_step_leads_to_the_questions_for_the_order(web, team, alice, is_ord
     assert step.text.endswith("Some answers are needed before the order.")
 
 
-def test_design_with_risks_leads_to_the_recommended_changes(hub):
+def test_design_with_risks_leads_to_the_findings(hub):
     plan = quick_start({"client": "Contoso", "growth": 10})
     nodes = tuple(replace(node, memory_gib=node.memory_gib * 0.75) for node in plan.nodes)
 
     context = hub(replace(plan, nodes=nodes)).context
 
     step, code = context["next"], context["row"].code
-    assert context["report"].acceptable
-    assert step.url == reverse("plan-changes", args=[code])
+    assert context["row"].acceptable
+    assert step.url == reverse("plan-findings", args=[code])
     assert step.alternative.url == reverse("plan-proposal", args=[code])

@@ -38,9 +38,11 @@ def find(web, xpath, route, *args):
 )
 def test_badge_is_green_only_if_certified_and_without_risks(web, team, alice, answers, tone):
     row = create_plan(team=team, plan=quick_start({"client": "Contoso", **answers}), by=alice)
-    of_plan = [(route, row.code) for route in ("plan", "plan-findings", "plan-history")]
+    pages = [("team-clients", team.pk), ("plan-findings", row.code), ("plan-history", row.code)]
+    if tone == "warning":  # Plans leaves out the verdict Supported unless there is a risk.
+        pages.append(("plans",))
 
-    for page in [("plans",), ("team-clients", team.pk), *of_plan]:
+    for page in pages:
         (badge,) = find(web, "//*[@class='badge-verdict']", *page)
         assert (badge.get("data-verdict"), badge.get("data-tone")) == ("supported", tone), page
 
@@ -52,15 +54,12 @@ def test_verdict_names_validation_and_any_open_certification(answers):
     assert ("validation" in sentence, "certified" in sentence) == (True, not answers)
 
 
-@pytest.mark.parametrize(
-    ("route", "xpath"),
-    [("plan", "//*[@class='checks']/li"), ("plan-findings", "//li[@data-level='risk']")],
-)
-def test_page_shows_each_problem_with_its_remedy_in_view(web, team, alice, route, xpath):
+def test_page_shows_each_problem_with_its_remedy_in_view(web, team, alice):
     plan = client_design(1)
     report = check(plan)
+    row = create_plan(team=team, plan=plan, by=alice)
 
-    items = find(web, xpath, route, create_plan(team=team, plan=plan, by=alice).code)
+    items = find(web, "//li[@data-level='risk']", "plan-findings", row.code)
 
     assert report.points["risk"] == 3
     for item, problem in zip(items, problems(plan, report)[:3], strict=True):

@@ -21,12 +21,14 @@ from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import snapshot
+from planner.services.projects.status import STAGES
 from planner.services.releases import release_plan, withdraw_release
-from planner.services.validation import store_validation_report
-from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 from tests.support.builders import example
+from tests.support.jobs import complete_steps, open_page
+from tests.support.orders import Order
 from tests.support.pages import form_data, texts
 from tests.support.projects import current_status
+from tests.support.stages import go_live, pass_tests, summaries, upload_report
 from tests.web.proposal.test_proposal import price_names
 
 pytestmark = pytest.mark.django_db
@@ -73,24 +75,17 @@ def complete(team, alice):
 
 
 def state(web, row):
-    """Return who must act next, the project stage and the next step, as shown on the plan page.
+    """Return who must act next, the project's stage and the next step.
 
-    Also assert that the plan list shows the same values.
+    Also assert that the home page and the plan list agree.
     """
     page = web.get(reverse("plan", args=[row.code]))
-    turn = re.search(r'class="eyebrow">([^<]+) since ', page.text)
-    whose = turn[1] if turn else "Action required"  # not stated for a draft without a proposal
-    stage = re.search(
-        r'(?:aria-current="step">|class="plan-saved">(?!Revision))([^<·]+)', page.text
-    )
-    stage = stage[1].strip().removesuffix(" since")
-    step = page.context["next"].title
+    waiting = re.search(r"· (Waiting on .+) since ", texts(page, "//*[@class='eyebrow']")[0])
     ((group, number, (line,)),) = web.get(reverse("plans")).context["groups"]
-    assert (number, line.status.title, line.step) == (1, stage, step)
-    assert group == (
-        whose if whose in ("Action required", "No action required") else "Waiting on others"
-    )
-    return whose, stage, step
+    assert (number, texts(page, "//h1")) == (1, [line.step.title])
+    assert (group == "Waiting on others") == bool(waiting)
+    stage = line.state or STAGES[line.status.stage]
+    return waiting[1] if waiting else group, stage, line.step.title
 
 
 def price(web):
@@ -102,10 +97,6 @@ def price(web):
 
 def mark(web, row, **sent):
     return web.post(reverse("plan-stage", args=[row.code]), sent, follow=True)
-
-
-def report_of(outcome):
-    return ValidationReport((), "", "", (ReportedTest("Network", "Ping", outcome, ""),))
 
 
 def test_project_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_operation(
@@ -148,34 +139,30 @@ def test_project_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_o
     (heading,) = texts(web.get(reverse("plan-questions", args=[row.code])), "//h1")
     assert heading.endswith("questions to answer before the order")
     page = web.get(reverse("plan", args=[row.code]))
-    assert "Karen Alder (CFO) accepted proposal version 1" in page.text
+    history = web.get(reverse("plan-history", args=[row.code]))
+    acceptance = texts(history, "//tr[@data-kind='reply']")[0]
+    assert "Karen Alder (CFO)" in acceptance
+    assert "Accepted version 1 of the client proposal" in acceptance
     dates = released_calendar(row)
     arrives = f"{dates.delivery.end:%-d %B %Y}"
     order = (
-        f"Place the order by {dates.order_by:%-d %B %Y} so that everything arrives by {arrives}. "
+        f"Place the order by {dates.order_by:%-d %B %Y} so that everything arrives by {arrives}."
     )
     assert page.context["next"].text.startswith(order)
     assert f"By {arrives}" in client.get(f"/s/{token}/").text  # the client reads the same date
 
     mark(web, row, stage="ordered")
-    delivery = (
-        "Waiting on the vendor",
-        "Ordered",
-        "Answer the questions that were due before the order",
-    )
+    delivery = ("Action required", "Ordered", "Answer the questions that were due before the order")
     assert state(web, row) == delivery
-    page = web.get(reverse("plan", args=[row.code]))
-    assert page.context["next"].text.startswith(f"Delivery is expected by {arrives}. ")
+    assert arrives in open_page(web, "plan", row).follow("Change the delivery date").text
     mark(web, row, undo="ordered")
     assert state(web, row) == to_order
     mark(web, row, stage="ordered")
     assert state(web, row) == delivery
 
-    store_validation_report(
-        row=row, data=b"x", file_name="a", report=report_of(ReportedOutcome.SUCCESS), by=alice
-    )
+    upload_report(row, alice)
     assert state(web, row)[:2] == ("Action required", "Built")
-    mark(web, row, stage="operation")
+    go_live(web, row)
     end = "Support for Windows Server 2022 ends on 14 October 2031"
     assert state(web, row) == ("No action required", "In operation", end)
 
@@ -192,30 +179,28 @@ def test_plan_without_proposal_advances_from_draft_to_handover(web, complete, al
     order = web.get(reverse("plan", args=[complete.code])).context["next"]
     assert order.url == reverse("plan-documents-order", args=[complete.code])
     mark(web, complete, stage="ordered")
-    build = (
-        "Waiting on the engineer",
-        "Ordered",
-        "Build the cluster, then import its validation report",
-    )
+    build = ("Action required", "Ordered", "Build the cluster")
     assert state(web, complete) == build
     release_plan(row=complete, by=alice, status="construction")
     assert state(web, complete) == build
 
     first, second = step_progress(snapshot(complete), ())[0].tasks[:2]
     mark_tasks_complete(row=complete, done=[(first, ONCE)], by=alice)
-    assert state(web, complete) == ("Action required", "Ordered", "Finish the build and hand over")
+    assert state(web, complete) == ("Action required", "Ordered", "Finish the build")
     step = web.get(reverse("plan", args=[complete.code])).context["next"]
-    assert step.text.endswith(f" steps completed. Next step: {second.number} {second.title}.")
-    assert step.text.startswith("1 of ")
+    assert step.text == f"The next step is {second.number}: {second.title}."
+    assert summaries(web, complete)["build"].startswith("1 of ")
     assert web.get(step.url).status_code == 200
 
-    for outcome, step in {
-        ReportedOutcome.FAILED: "Resolve 1 failed test, then run validation again",
-        ReportedOutcome.SUCCESS: "Publish the as-built documentation",
-    }.items():
-        data, report = outcome.encode(), report_of(outcome)
-        store_validation_report(row=complete, data=data, file_name="a", report=report, by=alice)
-        assert state(web, complete) == ("Action required", "Built", step)
+    complete_steps(complete, alice)
+    upload_report(complete, alice, failed=True)
+    failed = "Resolve 1 failed test, then run validation again"
+    assert state(web, complete) == ("Action required", "Built", failed)
+    upload_report(complete, alice)
+    assert re.fullmatch(r"Run \d+ acceptance tests", state(web, complete)[2])
+    pass_tests(complete, alice)
+    publish = "Publish the as-built documentation"
+    assert state(web, complete) == ("Action required", "Built", publish)
     release_plan(row=complete, by=alice, status="as_built")
     assert state(web, complete) == ("Action required", "Built", "Hand over to operations")
 
@@ -267,12 +252,16 @@ def test_changing_client_resets_project_to_draft(web, complete, alice):
     assert current_status(PlanRow.objects.get(pk=complete.pk)).stage == "draft"
 
 
-def test_project_stages_cannot_be_skipped(web, complete):
-    for sent in ({"stage": "ordered"}, {"stage": "operation"}, {"undo": "ordered"}):
+@pytest.mark.usefixtures("stub_proposal_pdf")
+def test_published_proposal_needs_its_acceptance_before_later_stages(web, complete, alice):
+    Order(complete, alice).publish()
+
+    for sent in ({"stage": "ordered"}, {"undo": "ordered"}):
         assert (
             "Your change was not applied because the plan has already moved to a different stage."
             in mark(web, complete, **sent).text
         )
+    assert "once the client has accepted" in mark(web, complete, stage="operation").text
     assert mark(web, complete, stage="built").status_code == 404
     assert state(web, complete)[1] == "Draft"
 
@@ -292,5 +281,5 @@ def test_unanswered_question_keeps_project_in_discussion_after_a_new_version(
         "Reply to Karen Alder (CFO)",
     )
     status = current_status(complete)
-    assert status.reached_at == second.issued_at
+    assert status.dates["asked"] == second.issued_at
     assert status.since == ClientReply.objects.get().at

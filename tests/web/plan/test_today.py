@@ -12,7 +12,6 @@ from planner.models import Plan as PlanRow
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import plan_change
-from planner.web.plan.next_step.delivery import CHANGE
 from tests.support.faults import WITNESS, cluster_with
 from tests.support.pages import form_data
 from tests.support.projects import (
@@ -24,6 +23,7 @@ from tests.support.projects import (
     save,
     with_node,
 )
+from tests.support.stages import go_live
 
 MORE_MEMORY = with_node("HD-HV2", memory_gib=384)
 MEMORY_CHOICE = "choice:nodes/hd-hv2/memory_gib"
@@ -97,8 +97,8 @@ def test_accepted_repair_has_nothing_to_order(web, team, alice):
 
     overview = web.get(url("plan", option)).context
 
-    assert overview["next"].title == CHANGE
-    assert overview["mark"] is None
+    assert overview["next"].title == "Carry out the change"
+    assert overview["marks"]["Order"].summary == "Nothing to order"
     assert overview["next"].title in web.get("/plans/").text
     assert "order list" not in web.get(url("plan-proposal", option)).text
 
@@ -125,13 +125,13 @@ def test_option_is_compared_with_today_and_becomes_it(web, project):
     assert "has been carried out" in web.get(url("plan", option)).text
 
 
-@pytest.mark.parametrize("route", ["plan", "plan-wizard-result"])
+@pytest.mark.parametrize("route", ["plan-today", "plan-wizard-result"])
 def test_option_offers_to_become_today_until_it_has(web, project, route):
     _, option = project
-    link = f"{url('plan-today', option)}#complete"
+    link = f'<a href="{url("plan-handover", option)}">mark the change as in operation</a>'
 
     assert link in web.get(url(route, option)).text
-    web.post(url("plan-today-complete", option), {"version": 1})
+    go_live(web, option)
     assert link not in web.get(url(route, option)).text
 
 

@@ -25,6 +25,7 @@ from planner.sizing import quick_start
 from tests.support.builders import example
 from tests.support.kept_hosts import HOST, one_kept_host
 from tests.support.pages import tab_url, texts
+from tests.support.stages import marks
 from tests.web.wizard.pages import visit
 
 pytestmark = pytest.mark.django_db
@@ -44,7 +45,6 @@ def verdicts(web, row, team):
     """Return the set of verdicts shown on each page, keyed by a short page name."""
     client = client_key(row.client_name)
     addresses = {
-        "plan": reverse("plan", args=[row.code]),
         "clients": reverse("team-clients", args=[team.pk]),
         "client": reverse("team-client", args=[team.pk, client]),
         **{
@@ -63,6 +63,7 @@ def test_every_page_shows_supported_at_proposal_stage_despite_questions_due_at_l
 ):
     found = verdicts(sign_in(alice), row, team)
 
+    assert found.pop("client") == set()  # Like Plans, it leaves out Supported without a risk.
     assert found == {name: {"supported"} for name in found}
 
 
@@ -86,7 +87,7 @@ def test_missing_certification_makes_verdict_incomplete_everywhere_after_constru
     assert found == {name: {"incomplete"} for name in found}
 
 
-@pytest.mark.parametrize("path", ["", "findings/", "documents/", "servers/nodes/"])
+@pytest.mark.parametrize("path", ["history/", "findings/", "documents/", "servers/nodes/"])
 def test_valid_plan_on_version_out_of_support_is_not_shown_as_supported(team, alice, sign_in, path):
     row = create_plan(team=team, plan=example("article-3nic-iscsi"), by=alice)
 
@@ -138,8 +139,9 @@ def test_refused_migration_is_nowhere_shown_as_supported(web, team, alice):
     row = save_plan(row=row, plan=replace(plan, title="Leeds"), version=1, by=alice)
     _, token = sharing.create_link(row=row, by=alice, label="For the client", days=30)
 
-    urls = [reverse(route, args=[row.code]) for route in ("plan", "plan-history")]
-    for url in (*urls, reverse("team-clients", args=[team.pk])):
+    assert marks(web, row)["checks"] == "blocker"
+    history = reverse("plan-history", args=[row.code])
+    for url in (reverse("plans"), history, reverse("team-clients", args=[team.pk])):
         badges = visit(web, url).texts("//*[@class='badge-verdict']")
         assert set(badges) == {"Valid, but migration blocked"}
     assert 'data-verdict="unsupported"' in web.get(f"/s/{token}/").text  # the warning color

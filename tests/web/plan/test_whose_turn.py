@@ -16,8 +16,11 @@ from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from planner.services.teams.members import remove_member
 from planner.sizing import quick_start
+from tests.support.builders import example
+from tests.support.jobs import job_at
 from tests.support.projects import a_project, accept, current_status, release, reloaded
-from tests.web.wizard.pages import browser_of, press, visit
+from tests.support.stages import submit
+from tests.web.wizard.pages import browser_of, visit
 
 pytestmark = pytest.mark.django_db
 
@@ -59,29 +62,29 @@ def inbox(web):
     return plans(web).texts("//*[@class='inbox-kind']")
 
 
-def test_first_build_step_ends_the_wait_for_the_vendor(web, ordered, alice):
+@pytest.mark.usefixtures("stub_proposal_pdf")
+def test_first_build_step_ends_the_wait_for_the_supplier(web, team, alice):
+    ordered = job_at("ordered", team, alice, example("iscsi-2node-2025"))
     assert groups(web) == ["Waiting on others"]
+    assert "Waiting on the supplier" in visit(web, ordered.get_absolute_url()).text
 
     complete_steps(ordered, alice, count=1)
 
     page = visit(web, ordered.get_absolute_url())
     assert groups(web) == ["Action required"]
-    assert "vendor" not in page.texts("//*[@class='turn']")[0]
-    assert page.follow("View build steps").path.endswith("/progress/")
+    assert "supplier" not in page.text
+    assert page.follow("Continue with the steps").path.endswith("/progress/")
     StepRecord.objects.all().delete()
     assert groups(web) == ["Waiting on others"]
 
 
-@pytest.mark.parametrize("route", ["plan", "plan-documents-progress"])
-def test_last_build_step_leads_to_operation(web, ordered, alice, route):
-    url = reverse(route, args=[ordered.code])
-    assert "Mark as in operation" not in visit(web, url).text
+def test_last_build_step_leads_to_operation(web, ordered, alice):
+    assert "Open the sign-off" not in visit(web, ordered.get_absolute_url()).text
 
     complete_steps(ordered, alice)
 
-    page = visit(web, url)
-    assert "Mark as in operation" in page.texts("//button[contains(@class, 'btn-primary')]")
-    page = press(page, "Mark as in operation")
+    sign_off = visit(web, ordered.get_absolute_url()).follow("Open the sign-off")
+    page = submit(submit(sign_off, "Mark as in operation"), "Mark as in operation")
     assert current_status(ordered).stage == "operation"
     assert "Plan a change" in page.text
 
@@ -94,16 +97,10 @@ def test_build_without_a_recorded_order_asks_to_mark_it(web, accepted, alice):
 
     assert reminder in plans(web).text
     page = visit(web, url)
-    assert page.texts("//h2[@id='next']") == [reminder]
+    assert page.texts("//h1") == [reminder]
     assert page.follow("Answer questions").path == reverse("plan-questions", args=[accepted.code])
-    page = press(page, "Mark as ordered")
-    assert page.texts("//h2[@id='next']") == ["Hand over to operations"]
-
-
-def test_cluster_cannot_be_marked_as_in_operation_before_its_build(web, ordered):
-    web.post(reverse("plan-stage", args=[ordered.code]), {"stage": "operation"})
-
-    assert current_status(ordered).stage == "ordered"
+    submit(page.follow("Open the order"), "Mark as ordered")
+    assert visit(web, url).texts("//h1") == ["Upload the validation report"]
 
 
 def test_project_that_awaits_my_approval_requires_my_action(web, row, alice, bob):

@@ -7,11 +7,9 @@ from django.urls import reverse
 
 from planner.models import Guest
 from planner.services import sharing
-from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.today import create_project
-from planner.services.projects.stages import enter_stage
 from planner.sizing import quick_start
-from tests.support.projects import a_running_project, accept, release, reloaded, with_node
+from tests.support.projects import a_running_project, with_node
 from tests.web.wizard.pages import Page, visit
 
 pytestmark = pytest.mark.django_db
@@ -49,20 +47,11 @@ def test_row_of_a_change_says_so(web, team, alice):
     assert row_texts(web) == ["Harbor Dental", "Change: 2 nodes, iSCSI"]
 
 
-def test_typed_title_shows_and_an_ordered_job_names_no_proposal_stage(web, team, alice):
-    plan = quick_start(
-        {"client": "Elm", "certification": "server certified, NIC certified, array certified"}
-    )
-    row = create_project(team=team, plan=replace(plan, title="Harbor"), by=alice)
-    create_first_offer(row=row, by=alice)
-    released = release(reloaded(row), alice)
+def test_typed_title_shows_below_the_client(web, team, alice):
+    plan = replace(quick_start({"client": "Elm"}), title="Harbor")
+    create_project(team=team, plan=plan, by=alice)
+
     assert row_texts(web)[:2] == ["Elm", "Harbor"]
-    assert "Proposal stage" in visit(web, reverse("plans")).text
-
-    accept(released, alice, "A")
-    enter_stage(row=row, stage="ordered", by=alice)
-
-    assert "Proposal stage" not in visit(web, reverse("plans")).text
 
 
 @pytest.fixture

@@ -89,7 +89,7 @@ def test_changing_owner_in_any_option_hands_over_the_project(groups, sign_in, te
 def test_overview_names_owner_instead_of_asking_colleagues_to_act(sign_in, team, alice, bob):
     url = reverse("plan", args=[a_bare_project(team, alice)["B"].code])
 
-    assert "Action required since" in sign_in(alice).get(url).text
+    assert "Waiting on" not in sign_in(alice).get(url).text
     assert "Waiting on Alice since" in sign_in(bob).get(url).text
 
 

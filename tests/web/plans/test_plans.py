@@ -71,13 +71,13 @@ def test_plan_list_shows_verdict_and_next_step_of_plans_without_proposal(web, st
 
     ((group, number, lines),) = page.context["groups"]
     assert (group, number) == ("Action required", 2)
-    steps = [(each.row.title, each.status.title, each.step) for each in lines]
+    steps = [(each.row.title, each.status.stage, each.step.title) for each in lines]
     assert steps == [
-        (broken.title, "Draft", "Resolve 20 findings"),
-        (half.title, "Draft", "Answer the open questions"),
+        (broken.title, "draft", "Resolve 20 findings"),
+        (half.title, "draft", "Answer the open questions"),
     ]
     assert re.findall(r'data-verdict="(\w+)"', page.text) == ["not_buildable", "incomplete"]
-    assert page.text.count(">No proposal<") == 2
+    assert len(re.findall(r'aria-label="[^"]*Proposal: not started', page.text)) == 2
     assert half.client_name in page.text
 
 
@@ -87,7 +87,9 @@ def test_plan_list_shows_both_project_stage_and_verdict(web, stored, alice):
 
     page = web.get(reverse("plans"))
 
-    assert page.text.count("</svg>Draft<") == 2
+    ((_, _, lines),) = page.context["groups"]
+    assert [line.marks["Proposal"].summary for line in lines] == ["Draft", "Draft"]
+    assert len(re.findall(r'aria-label="[^"]*Proposal: in progress', page.text)) == 2
     assert re.findall(r'data-verdict="(\w+)"', page.text) == ["not_buildable", "incomplete"]
 
 
@@ -530,8 +532,10 @@ def test_new_plan_page_lists_typical_examples_first_and_2008_r2_article_examples
     assert page.count('<span class="muted">Windows Server 2008 R2</span>') == 3
 
 
-def test_overview_warns_when_windows_server_support_has_ended(web, stored):
+def test_result_warns_when_windows_server_support_has_ended(web, stored):
     old, new = stored("article-3nic-iscsi"), stored("iscsi-2node-2025")
 
-    assert "support for Windows Server 2008 R2 has ended" in text(web.get(url("plan", old)))
-    assert "passes validation." in text(web.get(url("plan", new)))
+    assert "support for Windows Server 2008 R2 has ended" in text(
+        web.get(url("plan-wizard-result", old))
+    )
+    assert "passes validation." in text(web.get(url("plan-wizard-result", new)))
