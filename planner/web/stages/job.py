@@ -58,6 +58,11 @@ class Job:
         return self.progress is not None and self.progress.has_begun
 
     @property
+    def is_being_built(self) -> bool:
+        has_open_steps = self.progress is not None and self.progress.open_steps > 0
+        return self.has_begun and has_open_steps and not self.is_past_build
+
+    @property
     def clusters(self) -> dict[int, Progress]:
         """Return the progress of all that goes into operation together, by plan ID."""
         if self.sale and self.sale.cluster_ids and self.sale.progress:

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from planner.core.formatting import pluralize
+from planner.core.formatting import and_list, pluralize
 from planner.rules import Level
 from planner.services.projects.progress import Progress
 from planner.web import navigation
@@ -92,9 +92,24 @@ def in_operation_text(job: Job) -> str:
     return f"In operation since {day(since)}" if since else "In operation"
 
 
+def operation_mark(job: Job) -> Mark:
+    """Return the mark of a job that is in operation, which names what it went ahead without."""
+    clusters = job.clusters.values()
+    missing = []
+    if not clusters or any(progress.failed is None for progress in clusters):
+        missing.append("no validation report")
+    if failed := sum(progress.failed or 0 for progress in clusters):
+        missing.append(pluralize(failed, "failed validation test"))
+    if open_tests := sum(progress.open_tests for progress in clusters):
+        missing.append(pluralize(open_tests, "open test"))
+    if missing:
+        return Mark("passed", f"{in_operation_text(job)}, with {and_list(missing)}")
+    return Mark("done", in_operation_text(job))
+
+
 def _sign_off_mark(job: Job) -> Mark:
     if job.stage.is_in_operation:
-        return Mark("done", in_operation_text(job))
+        return Mark(operation_mark(job).state, in_operation_text(job))
     return Mark("ahead", "Not in operation")
 
 

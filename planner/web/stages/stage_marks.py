@@ -18,11 +18,12 @@ from planner.web.stages.job import Job
 from planner.web.stages.mark import Mark, State, attention
 from planner.web.stages.page_marks import (
     findings_mark,
-    in_operation_text,
+    operation_mark,
     questions_mark,
     steps_mark,
 )
 from planner.web.wizard import first_run
+from planner.web.wizard.steps import BEFORE_LAST, WITH_QUESTIONS
 
 NOT_CHOSEN = Mark("passed", "Not chosen")
 
@@ -52,7 +53,8 @@ def _design(job: Job) -> Mark:
     if not counts["nodes"]:
         return Mark("current", "No nodes yet")
     summary = f"{describe_design(job.row)}, {pluralize(job.design.vms, 'VM')}"
-    if unvisited := first_run.unvisited(job.row):
+    steps = BEFORE_LAST if job.design.moves_from_hosts else WITH_QUESTIONS
+    if unvisited := [step for step in first_run.unvisited(job.row) if step in steps]:
         summary = f"Not reviewed: {and_list(step.title for step in unvisited)}"
     if Level.BLOCKER in problems or counts["refused"]:
         return attention(summary, Level.BLOCKER)
@@ -133,13 +135,4 @@ def _handover(job: Job) -> Mark:
         return Mark(
             "current" if job.is_past_build or has_no_open_step else "ahead", "Not in operation"
         )
-    missing = []
-    if not clusters or any(progress.failed is None for progress in clusters):
-        missing.append("no validation report")
-    if failed:
-        missing.append(pluralize(failed, "failed validation test"))
-    if open_tests := sum(progress.open_tests for progress in clusters):
-        missing.append(pluralize(open_tests, "open test"))
-    if missing:
-        return Mark("passed", f"{in_operation_text(job)}, with {and_list(missing)}")
-    return Mark("done", in_operation_text(job))
+    return operation_mark(job)

@@ -13,7 +13,6 @@ from planner.services.offers.value import OfferValue
 from planner.services.projects.status import WITH_APPROVAL, ProjectStatus
 from planner.web.plan.next_step.step import Link, NextStep, build_plan
 
-DESIGN_COMPLETE = "The design is complete."
 CERTIFICATION_OPEN = "Hardware certification still needs to be checked before you order."
 
 
@@ -89,8 +88,7 @@ def _step_without_proposal(row: PlanRow) -> NextStep:
     if row.is_planned_change:
         return step
     certification_link = _certification_link(row)
-    state = CERTIFICATION_OPEN if certification_link else DESIGN_COMPLETE
-    text = f"{state} {step.text}"
+    text = f"{CERTIFICATION_OPEN} {step.text}" if certification_link else step.text
     if row.environment == "lab":
         return replace(step, title="Build the lab", text=text, alternative=certification_link)
     url = reverse("plan-wizard", args=[row.code, "project"])
@@ -103,10 +101,7 @@ def _proposal_step(row: PlanRow, value: OfferValue | None) -> NextStep:
     url = reverse("plan-proposal", args=[row.code])
     if value is None:
         title = f"Create a proposal for {row.client_name}"
-        if certification_link:
-            text = f"Add prices and dates. {CERTIFICATION_OPEN}"
-        else:
-            text = f"{DESIGN_COMPLETE} Add prices and dates."
+        text = f"Add prices and dates. {CERTIFICATION_OPEN if certification_link else ''}".strip()
         return NextStep(title, text, "Open proposal", url, certification_link)
     if value.open_prices:
         title = f"Enter {pluralize(value.open_prices, 'missing price')}"
