@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 import time_machine
+from django.urls import reverse
 from django.utils import timezone
 
 from planner.documents.build_progress import step_progress
@@ -364,3 +365,33 @@ def test_plans_opens_the_cluster_that_has_a_problem(web, team, alice):
 
     assert marks(web, dmz)["checks"] == "unsupported"
     assert list_row(web, dmz).find_class("badge-verdict")
+
+
+def test_design_gets_its_tick_after_the_wizards_last_step(web):
+    first = visit(web, reverse("wizard"))
+
+    last = first.submit(client="Wingtip").continue_to("build-plan")
+
+    assert header_marks(last)["design"] == "done"
+
+
+def test_late_delivery_is_our_turn_until_its_dates_are_published(web, team, alice):
+    order = Order(job_at("ordered", team, alice, example("iscsi-2node-2025")), alice)
+
+    order.revise(delivery_on=(timezone.localdate() + datetime.timedelta(days=200)).isoformat())
+    assert list_group(web, order.row) == "Action required"
+
+    order.send()
+    assert list_group(web, order.row) == "Waiting on others"
+
+
+def test_drawing_on_the_home_page_opens_the_design(web, sound):
+    (url,) = open_page(web, "plan", sound).tree.xpath("//*[@aria-label='Cluster']//a/@href")
+
+    assert "/wizard/" in url
+
+
+def test_sign_off_has_no_tick_while_work_is_open(web, sound):
+    page = go_live(web, sound)
+
+    assert page.tree.get_element_by_id("stop-sign-off").get("class") == "passed"
