@@ -25,7 +25,7 @@
   // <form data-autosubmit>: a choice applies at once; the button stays for everyone else.
   document.addEventListener("change", (event) => {
     const form = event.target.closest("form[data-autosubmit]");
-    if (form && event.target.matches("select, [type=checkbox]")) {
+    if (form && event.target.matches("select, [type=checkbox], [type=file]")) {
       form.requestSubmit();
     }
   });
