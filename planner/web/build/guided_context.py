@@ -15,11 +15,11 @@ from planner.documents.build_progress import (
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.content.steps import prose
 from planner.documents.guided_steps import Guide
+from planner.documents.step_route import Route
 from planner.documents.step_tables import lookups
 from planner.models import Action
 from planner.web.build.published_steps import PublishedSteps, published_release
 from planner.web.build.shown_steps import (
-    Route,
     ShownTask,
     shown_groups,
 )

@@ -5,9 +5,11 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
+from planner import plan_json
 from planner.documents.build_plan import build_plan
 from planner.documents.build_progress import all_tasks
 from planner.documents.content.document_info import DocumentInfo
+from planner.documents.guided_steps import is_wave
 from planner.documents.html import document_html
 from planner.models import StepRecord
 from planner.schema import StepNote
@@ -165,3 +167,27 @@ def test_step_that_a_build_log_skipped_is_not_open(web, alice, row):
 
     assert page.texts("//h1") == ["No step is open"]
     assert page.texts("//*[@id='step-2-2']//small") == ["Skipped"]
+
+
+def test_wave_differs_if_a_step_that_it_repeats_does(web, team, alice):
+    row = create_project(team=team, plan=projects.from_vmware(), by=alice)
+    publish_plan(row, alice)
+    wave = next(task for task in all_tasks(row.document) if task.step and is_wave(task.step))
+    renamed = plan_json.dumps(row.document).replace("VM-Switch", "Other-Switch")
+    save(row, alice, lambda _: plan_json.loads(renamed))
+
+    page = open_page(web, STEPS, row, at=wave.number)
+
+    (notice,) = page.tree.find_class("is-different")
+    assert "VM-Switch" in text_of(notice)
+
+
+def test_home_page_names_the_wave_that_steps_opens(web, team, alice):
+    row = create_project(team=team, plan=projects.from_vmware(), by=alice)
+    numbers = [task.number for task in all_tasks(row.document)]
+    complete_steps(row, alice, slice(numbers.index("7.2")))
+
+    number = selected(open_page(web, STEPS, row))
+
+    assert number != "7.2"
+    assert f"{number}:" in main_text(open_page(web, "plan", row))
