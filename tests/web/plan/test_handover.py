@@ -1,6 +1,7 @@
 """Sign-off lists what is open, and asks once before a cluster or a change goes into operation."""
 
 import datetime
+from dataclasses import replace
 
 import pytest
 from django.urls import reverse
@@ -8,10 +9,18 @@ from django.utils import timezone
 
 from planner.models import Membership
 from planner.services.offers.options import add_option
+from planner.services.plans.split import split_plan
 from planner.services.projects.plan_stage import PlanStage, plan_stage
 from planner.services.projects.stages import set_closed
 from tests.support.jobs import complete_steps, editing_guest, job_at, main_text, open_page
-from tests.support.projects import a_running_project, current_status, reloaded, save, with_node
+from tests.support.projects import (
+    a_running_project,
+    current_status,
+    plans_of,
+    reloaded,
+    save,
+    with_node,
+)
 from tests.support.stages import (
     go_live,
     header_marks,
@@ -197,3 +206,19 @@ def test_page_warns_before_an_unbuilt_option_displaces_the_built_one(web, team, 
 
     for route in ("plan-documents-order", "plan-handover"):
         assert "option B has more completed steps" in main_text(open_page(web, route, first))
+
+
+def test_former_clients_project_keeps_its_option_and_its_day(web, team, alice):
+    first = job_at("design", team, alice)
+    day = timezone.localdate() - datetime.timedelta(days=40)
+    go_live(web, add_option(row=first, by=alice), day=day.isoformat())
+
+    def for_wingtip(plan):
+        return replace(plan, client=replace(plan.client, name="Wingtip"))
+
+    save(first, alice, for_wingtip, client_change="different")
+    former = split_plan(row=reloaded(first), by=alice)
+
+    stages = {letter: stage_of(row) for letter, row in plans_of(former).items()}
+    assert stages == {"A": PlanStage.NOT_CHOSEN, "B": PlanStage.OPERATION}
+    assert current_status(former).in_operation_on == day
