@@ -4,10 +4,11 @@ import pytest
 
 from planner.models import Event, Membership
 from planner.services import audit
+from planner.services.plans.undo import undo_save
 from planner.web.plan import history
 from tests.support.jobs import editing_guest, job_at, open_page
 from tests.support.orders import Order
-from tests.support.projects import reloaded, save, with_node
+from tests.support.projects import a_running_project, reloaded, save, with_node
 from tests.support.stages import go_live, publish_plan, submit, upload_report
 from tests.web.wizard.pages import browser_of
 
@@ -80,3 +81,16 @@ def test_edit_of_the_proposal_names_its_price_changes(web, team, alice):
 
     assert "Discount" in newest
     assert "5%" in newest
+
+
+def test_entries_name_the_option_and_record_an_undo(web, team, alice):
+    edits = (with_node("HD-HV1", memory_gib=size) for size in (768, 1024))
+    today, _, second = a_running_project(team, alice, *edits)
+    submit(open_page(web, "plan-documents-order", second), "Mark as ordered")
+    go_live(web, second)
+    undo_save(row=reloaded(today), by=alice, number=reloaded(today).version)
+
+    entries = open_page(web, "plan-history", second).texts("//tr[@data-kind='stage']")
+
+    assert ["option B" in entry for entry in entries] == [True] * 3
+    assert "Undid" in entries[0]
