@@ -70,6 +70,9 @@ def _checks(job: Job, design: Mark) -> Mark:
         return findings
     if not design.is_done:
         return Mark("passed" if design.state == "passed" else "ahead", "The design is not complete")
+    was_built = job.stage.is_in_operation and not job.design.is_description
+    if was_built and (count := sum(job.questions.values())):
+        return Mark("passed", f"{pluralize(count, 'question was', 'questions were')} not answered")
     return _unless_closed(job, questions_mark(job)) if job.due_count else findings
 
 

@@ -395,3 +395,27 @@ def test_sign_off_has_no_tick_while_work_is_open(web, sound):
     page = go_live(web, sound)
 
     assert page.tree.get_element_by_id("stop-sign-off").get("class") == "passed"
+
+
+def test_going_live_does_not_answer_the_questions(web, team, alice):
+    row = job_at("operation", team, alice, quick_start({"client": "Northwind"}))
+
+    assert marks(web, row)["checks"] == "passed"
+
+
+def test_planning_another_change_does_not_erase_the_order(web, team, alice):
+    today, change = a_running_project(team, alice, with_node("HD-HV1", memory_gib=768))
+    mark_ordered(web, change)
+
+    for row in (today, change):
+        web.post(reverse("plan-option-add", args=[row.code]))
+
+    assert marks(web, change)["order"] == "done"
+
+
+def test_plans_opens_the_cluster_that_is_being_built(web, team, alice):
+    _, dmz = two_clusters(team, alice)
+
+    complete_steps(dmz, alice, slice(5))
+
+    assert marks(web, dmz)["build"] == "current"

@@ -18,7 +18,7 @@ from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.offers.value import OfferValue
 from planner.services.plans.saving import create_plan, save_plan
-from planner.web.plans import plan_list
+from planner.web.plans import plan_lines
 from tests.support.builders import a_plan, example
 from tests.support.projects import a_bare_project, a_project, accept, release
 
@@ -302,7 +302,9 @@ def test_price_stays_that_of_accepted_option_when_proposal_is_revised(web, team,
 )
 def test_prices_in_column_have_same_number_of_decimals(web, team, alice, monkeypatch, cents, shown):
     prices = {create_plan(team=team, plan=a_plan(), by=alice).pk: each for each in cents}
-    monkeypatch.setattr(plan_list, "offer_value", lambda e, *_: OfferValue("", prices[e.pk], "EUR"))
+    monkeypatch.setattr(
+        plan_lines, "offer_value", lambda e, *_: OfferValue("", prices[e.pk], "EUR")
+    )
 
     ((_, _, lines),) = web.get(reverse("plans")).context["groups"]
 
