@@ -50,9 +50,9 @@ def test_usable_capacity_of_each_option_reads_the_same_on_every_page(web, team, 
         storage = text_of(web, "plan-storage", row)
         usable = re.search(r"usable([\d.]+ TB)", storage)[1]
 
-        overview = text_of(web, "plan", row)
-        assert f"{usable} usable" in overview
-        assert not re.search(r"[TG]iB usable", overview)
+        summary = text_of(web, "plan-wizard-result", row)
+        assert f"{usable} usable" in summary
+        assert not re.search(r"[TG]iB usable", summary + text_of(web, "plan", row))
 
 
 def test_capacity_meters_match_growth_forecast():

@@ -14,7 +14,7 @@ from tests.web.wizard.pages import open_step, visit
 
 pytestmark = pytest.mark.django_db
 
-AREAS = "//nav[@aria-label='Plan']//a"
+STAGES = "//nav[@aria-label='Stages']//a"
 STEPS = "//nav[@aria-label='Steps']//a"
 DETAILS = "//nav[@aria-label='Details']//a"
 
@@ -34,8 +34,9 @@ def open_path(web, row, path, **query):
 
 
 def place(page):
-    """Return the marked area, step and detail."""
-    return page.texts(f"{AREAS}[@aria-current]|{STEPS}[@aria-current]/b|{DETAILS}[@aria-current]")
+    """Return the marked stage, step and detail."""
+    stage = "".join(page.tree.xpath(f"{STAGES}[@aria-current]/text()")).split()
+    return stage + page.texts(f"{STEPS}[@aria-current]/b|{DETAILS}[@aria-current]")
 
 
 @pytest.mark.parametrize(
@@ -50,7 +51,9 @@ def place(page):
         ("tasks/own/", ["Design", "Migration"]),
         ("tasks/rate/?from=move", ["Design", "Migration", "Waves"]),
         ("questions/", ["Checks"]),
-        ("access/", ["Overview"]),
+        ("documents/order/", ["Order"]),
+        ("documents/tests/", ["Handover"]),
+        ("access/", []),
     ],
 )
 def test_page_marks_its_place(web, migration, path, expected):

@@ -154,5 +154,6 @@ def test_client_page_shows_the_accepted_option_with_its_stage(web, team, decided
     page = web.get(re.search(r'href="([^"]+/clients/\w+/)"', clients)[1])
 
     ((_, _, (line,)),) = page.context["groups"]
-    assert (line.row.chosen_option, line.status.title) == (decided["B"], "Accepted")
+    assert (line.row.chosen_option, line.status.stage) == (decided["B"], "accepted")
+    assert line.marks["Proposal"].is_done
     assert "option B</small>" in page.text

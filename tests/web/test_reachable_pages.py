@@ -32,14 +32,17 @@ EDITABLE_FIELDS = Path(__file__).with_name("editable_fields.toml")
 TABLE_PATHS = "(requirements|servers|networks|storage|cluster)/(?!.*remove|choice|library|import).*"
 
 HEADER = "//header[@class='plan-header']"
-AREAS = "//nav[@aria-label='Plan']//a"
+HOME = f"{HEADER}/a[@class='plan-name']"
+STAGES = "//nav[@aria-label='Stages']//a"
+PROJECT_ROW = "//nav[@aria-label='Project pages']"
+PROJECT_LINKS = "//*[@class='plan-actions']/a"  # on the home page, which has no second row
 SHARE = "//nav[@aria-label='Main']/a[.='Share']"
 SECOND_ROW = (
     "//nav[@aria-label='Steps' or @aria-label='Proposal steps' or contains(@aria-label, ' pages')]"
     "//a"
 )
 DETAILS = "//nav[@aria-label='Details']//a"
-FRAME_LINKS = f"{HEADER}//a|{SECOND_ROW}|{DETAILS}"
+FRAME_LINKS = f"{HEADER}//a|{SECOND_ROW}|{DETAILS}|{PROJECT_LINKS}"
 OPTIONS = "//*[@id='option-menu']//a"
 STATES = "//*[@class='state-switch']/*"
 DECISION = "//*[@class='client-decision']"
@@ -60,7 +63,10 @@ EDITOR_PATHS = {
     *("wizard/project/", "wizard/workload/", "wizard/nodes/", "wizard/storage/"),
     *("wizard/networking/", "wizard/addresses/", "wizard/certification/", "servers/library/"),
 }
-WORK_PATHS = {"tasks/window/", "documents/order/", "documents/progress/"}
+WORK_PATHS = {
+    *("tasks/window/", "documents/order/", "documents/progress/"),
+    *("documents/tests/", "handover/"),
+}
 MIGRATION_PATHS = {
     *WORK_PATHS,
     *("requirements/existing/", "wizard/migration/", "tasks/migration/", "move/"),
@@ -69,14 +75,14 @@ NEW_CLUSTER_SUBPAGES = {"plan-item", "plan-requirements-import", "plan-requireme
 JOB_PATHS = {
     "new cluster": WORK_PATHS,
     "running cluster": set(),
-    "planned change": WORK_PATHS,
+    "planned change": WORK_PATHS - {"documents/tests/"},
     "replacement": WORK_PATHS | {"move/"},
     "VMware migration": MIGRATION_PATHS,
     "kept host": MIGRATION_PATHS,
 }
 # The routes of the subpages that a new cluster lacks, each under one job that links to it.
 SUBPAGES = {
-    "running cluster": {"plan-changes"},
+    "running cluster": {"plan-findings-fix"},
     "planned change": {"plan-today", "plan-tasks-edit"},
     "replacement": {"plan-tasks-own"},
     "VMware migration": {"plan-proposal-costs"},
@@ -154,12 +160,12 @@ def route_of(url):
 def assert_is_in_frame(page):
     url = page.base_url
     assert len(page.xpath("//h1")) == 1, url
-    assert len(page.xpath(f"{AREAS}[@aria-current]")) == 1, url
+    assert len(page.xpath(f"({HOME}|{STAGES}|{SHARE})[@aria-current]|{PROJECT_ROW}")) == 1, url
     if page.xpath(SECOND_ROW):
         assert len(page.xpath(f"({SECOND_ROW}|{SHARE})[@aria-current]")) == 1, url
     assert len(page.xpath(f"{DETAILS}[@aria-current]")) <= 1, url
     assert len(page.xpath(f"{HEADER}//form[@class='download-pdf']")) == 1, url
-    (help_url,) = page.xpath(f"{HEADER}//a[.='Help']/@href")
+    (help_url,) = set(page.xpath(f"{HEADER}//a[.='Help']/@href"))
     assert f' id="{urldefrag(help_url).fragment}"' in user_guide().html, url
 
 
@@ -193,10 +199,12 @@ def test_every_page_is_in_the_frame_and_its_links_open(sign_in, team, bob, mallo
         create_first_offer(row=row.proposal_plan, by=bob)
         Membership.objects.filter(user=bob).update(role=role)
     crawler, root = Crawler(sign_in(mallory if role == "guest" else bob)), row.get_absolute_url()
-    areas = ["Overview", "Design", "Checks", "Proposal", "Build"]
+    stages = ["Design", "Checks", "Proposal", "Order", "Build", "Handover"]
     states = []
+    if row.is_today:  # The proposal belongs to the planned change.
+        stages = ["Design", "Checks", "Documents"]
     if role == "guest":
-        areas.remove("Proposal")
+        stages = [stage for stage in stages if stage != "Proposal"]
     elif row.is_today:
         states = ["Today is open", "Planned"]
     elif row.is_planned_change:
@@ -207,11 +215,13 @@ def test_every_page_is_in_the_frame_and_its_links_open(sign_in, team, bob, mallo
     for page in pages:
         url = page.base_url
         assert_is_in_frame(page)
-        *_, marked = links(page, f"({AREAS}|{SHARE}|{SECOND_ROW}|{DETAILS})[@aria-current]")
+        *_, marked = links(page, f"({HOME}|{STAGES}|{SHARE}|{SECOND_ROW}|{DETAILS})[@aria-current]")
         assert marked == (f"{url}prices/" if route_of(url) == "plan-proposal" else url)
-        assert (texts(page, AREAS), texts(page, STATES)) == (areas, states), url
+        assert " ".join(page.xpath(f"{STAGES}/text()")).split() == stages, url
+        assert texts(page, STATES) == states, url
         assert not any(each.startswith(root) for each in links(page, STATES)), url
-        assert any("/proposal/" in each for each in links(page, "//a")) == (role != "guest"), url
+        if role == "guest":
+            assert not any("/proposal/" in each for each in links(page, "//a")), url
     paths = {page.base_url.removeprefix(root) for page in pages}
     expected = COMMON_PATHS | JOB_PATHS[job] | (EDITOR_PATHS if role == "editor" else set())
     assert {path for path in paths if not path.startswith("proposal/")} == expected

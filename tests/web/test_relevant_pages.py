@@ -67,10 +67,10 @@ def test_colleague_does_not_see_a_skipped_step_as_done(web, bob):
     assert duplicate_plan(row=row, by=bob).unvisited_steps == row.unvisited_steps
 
 
-def test_overview_links_to_findings_that_it_does_not_list(web, store):
-    row = store(one_kept_host(witness="none"))  # one fault, and advice about the different servers
+def test_home_page_links_to_the_findings(web, store):
+    row = store(one_kept_host(witness="none"))
 
-    assert "findings/" in links_of(web, row, "", "//p[@class='more-checks']")
+    assert "findings/" in links_of(web, row, "")
 
 
 def test_progress_links_to_the_schedule_and_prices_to_the_order_list(web, store, alice):

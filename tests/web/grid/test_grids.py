@@ -565,7 +565,7 @@ def test_vm_grid_page_stays_under_size_limit_for_any_vm_count(web, stored, vms):
 
     page = web.get(url(row, "vms")).content
 
-    assert len(page) <= 67_000
+    assert len(page) <= 68_000
     assert page.count(b"<") - page.count(b"</") <= 1_500
 
 

@@ -76,9 +76,9 @@ def client_page(order):
 
 
 def differences(order):
-    lines = [line.title for line in order.get("plan").context["status_lines"]]
+    on_home = order.get("plan").context["marks"]["Proposal"].remark
     on_send = order.get("plan-proposal-send").context["differences"]
-    assert ("Draft" in lines) == bool(on_send)
+    assert on_home.startswith("Draft: ") == bool(on_send)
     return on_send
 
 
@@ -450,8 +450,8 @@ def test_handover_on_its_own_date_delays_nothing(team, alice):
     for task in tasks(order):
         with on(task.ends_on):
             progress = open_progress(order.web, order.row)
-            steps = progress.response.context["stages"][task.number - 1].tasks
-            progress.tick(*(each.task.number for each in steps if not each.task.step.is_handover))
+            steps = [each for each in progress.steps if each.step.task_key == task.key]
+            progress.tick(*(each.number for each in steps if not each.step.is_handover))
     (handover,) = (task for task in progress.steps if task.step and task.step.is_handover)
 
     with on(project_schedule(reloaded(order.row)).phases.end):

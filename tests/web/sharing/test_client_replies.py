@@ -51,7 +51,10 @@ def test_client_can_ask_question_read_answer_and_accept(
     assert "Send reply" not in web.get(hub).text
 
     client.post(address, {"reply": "accepted", **JANE})
-    assert "Jane Doe (CFO) accepted build plan version 1" in web.get(hub).text
+    assert "Accepted on" in web.get(hub).text
+    history = web.get(reverse("plan-history", args=[row.code])).text
+    assert "Jane Doe (CFO)" in history
+    assert "Accepted version 1" in history
     again = client.post(address, {"reply": "declined", **JANE})
     assert "Jane Doe (CFO) has already accepted version 1." in again.text
 

@@ -45,7 +45,8 @@ def test_confirmed_size_closes_the_workload_and_growth_without_a_revision(web, a
 
     assert before - asked(web, row) == {WORKLOAD, GROWTH}
     assert asked(web, row, "plan-wizard-result") == asked(web, row)
-    assert open_page(web, "plan", row).response.context["open_count"] == len(before) - 2
+    counted = open_page(web, "plan", row).response.context["frame"].job.questions
+    assert sum(counted.values()) == len(before) - 2
     due = open_page(web, "plan-proposal", row).response.context["due_questions"]
     assert {WORKLOAD, GROWTH}.isdisjoint(question.key for question in due)
     assert "How much will the VMs grow?" not in open_page(web, "plan-questions-send", row).text

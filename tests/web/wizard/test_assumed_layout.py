@@ -48,7 +48,7 @@ def test_documents_qualify_only_an_assumed_layout(ports):
 
 @pytest.mark.parametrize("ports", [None, PORTS])
 @pytest.mark.parametrize(
-    "route", [("plan",), ("plan-findings",), ("plan-failures",), ("plan-wizard", "networking")]
+    "route", [("plan-findings",), ("plan-failures",), ("plan-wizard", "networking")]
 )
 def test_pages_qualify_only_an_assumed_layout(web, store, route, ports):
     row = store(running_cluster(cards=CARDS, ports=ports))

@@ -59,4 +59,4 @@ def test_mixed_processors_keep_the_nodes_step_marked(web, store):
     assert open_step(web, row, "nodes").checks[0][0] == "Unsupported"
     for step in WITH_QUESTIONS:
         stops = open_step(web, row, step.slug).response.context["stops"]
-        assert [each.step.slug for each in stops if each.level == "unsupported"] == ["nodes"]
+        assert [each.slug for each in stops if each.mark.level == "unsupported"] == ["nodes"]

@@ -20,8 +20,9 @@ from tests.web.wizard.pages import open_step
 def marks(plan, step=FIRST):
     unvisited = STEPS[STEPS.index(step) :]
     stops = navigation(step, check(plan, stage="proposal"), unvisited)["stops"]
-    assert not any(each.level and each.is_done for each in stops)
-    return {each.step.slug: (each.level, int(each.note.split()[0])) for each in stops if each.level}
+    marked = {stop.slug: stop.mark for stop in stops if stop.mark.level}
+    assert not any(mark.is_done for mark in marked.values())
+    return {slug: (mark.level, int(mark.summary.split()[0])) for slug, mark in marked.items()}
 
 
 def test_released_steps_keep_their_slugs_and_order():
@@ -85,7 +86,9 @@ def test_step_that_was_left_with_guessed_hardware_has_questions():
 
     assert marks(plan, FIRST) == {}
     stops = navigation(LAST, check(plan, stage="proposal"), ())["stops"]
-    assert [(stop.step.slug, stop.level, stop.note) for stop in stops if stop.level] == [
+    assert [
+        (stop.slug, stop.mark.level, stop.mark.summary) for stop in stops if stop.mark.level
+    ] == [
         ("nodes", "unknown", "Needs answers"),
         ("networking", "unknown", "Needs answers"),
     ]

@@ -213,8 +213,8 @@ def test_only_visited_steps_are_marked_as_done(web, first_step):
     assert done(reopened) == answered
     assert {"Project", "Nodes", "Storage", "Networking", "Addresses"} <= set(answered)
     assert "Certification" not in answered
-    (overview,) = reopened.tree.xpath("//a[.='Overview']/@href")
-    left = web.post(reopened.path, reopened.values | {"growth": "5", "goto": overview})
+    (home,) = reopened.tree.xpath("//a[@class='plan-name']/@href")
+    left = web.post(reopened.path, reopened.values | {"growth": "5", "goto": home})
     assert left.url == workload.row.get_absolute_url()
     assert now(workload.row).capacity.growth_percent_per_year == 5
 

@@ -20,7 +20,7 @@ from planner.offers.purchases import purchases
 from planner.recommendation import recommend, result as recommendation_result
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
-from planner.web.wizard import tasks
+from planner.web.wizard import summaries, tasks
 from tests.support.cluster_reports import report_bytes
 from tests.support.faults import WITNESS, cluster_with
 from tests.support.running import running_cluster
@@ -348,7 +348,7 @@ def test_volumes_and_addresses_that_nobody_entered_are_marked(web, store, is_gue
 
     storage = open_step(web, row, "storage")
     (cluster_address,) = open_step(web, row, "addresses").texts("//tr[th='HD-CLUSTER']/td/div")
-    (summary,) = Page(web, web.get(row.get_absolute_url())).texts("//tr[th='Storage']/td[1]")
+    summary = summaries.storage(row.document).line
 
     assert ("Assumed" in storage.texts("//svg//text")) == is_guessed
     assert ("The volumes are guesses" in storage.text) == is_guessed
