@@ -193,6 +193,7 @@ def open_second_plan(hand: Hand) -> None:
 
 def change_of_design(hand: Hand) -> None:
     """Switch the plan from a storage array to local NVMe, and add five VMs."""
+    hand.page.get_by_role("button", name="More", exact=True).click()
     hand.press("Change several answers")
     hand.enter(LOCAL_STORAGE | {"Small: quantity": "35"})
     hand.press("Save changes")

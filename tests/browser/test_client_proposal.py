@@ -11,7 +11,7 @@ from planner.models import Plan as PlanRow
 from planner.services import worker
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, sign_in, violations
-from tests.browser.walk import press
+from tests.browser.walk import open_stage, press
 from tests.sizing.answer_sets import THREE_NODES
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
@@ -51,7 +51,7 @@ def test_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
     page = scripted
     row = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
     sign_in(page, alice.email, f"/plans/{row.code}/")
-    press(page, page.get_by_role("link", name="Proposal", exact=True).first)
+    open_stage(page, "Proposal")
 
     enter_prices(page)
     page.locator("#total-A .sum", has_not_text="Not priced").wait_for()  # updates live
@@ -64,7 +64,7 @@ def test_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
     assert violations(page) == []
 
     press(page, page.get_by_role("button", name="Add option"))
-    press(page, page.get_by_role("link", name="Proposal", exact=True).first)
+    open_stage(page, "Proposal")
     open_step(page, "Text and terms")
     page.locator("#options > summary").click()
     page.fill("#id_name_B", "Second way")

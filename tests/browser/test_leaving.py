@@ -1,5 +1,6 @@
 """Leaving a page under Design saves it."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -40,8 +41,10 @@ def visit(page, row, path):
     page.goto(row.get_absolute_url() + path)
 
 
-def leave(page, name="Overview"):
-    press(page, page.get_by_role("link", name=name, exact=True).first)
+def leave(page, name=None):
+    """Follow the named link, or else the client's name in the header."""
+    link = page.get_by_role("link", name=name, exact=True) if name else page.locator(".plan-name")
+    press(page, link.first)
 
 
 def version(row):
@@ -51,7 +54,7 @@ def version(row):
 @pytest.mark.very_slow
 def test_each_kind_of_page_is_saved_through_each_kind_of_link(page, row):
     journeys = [  # a grid, a form, the address matrix, an item, the dates and the method
-        ("networks/networks/", VLAN, "77", ".plan-areas a >> nth=0", ""),
+        ("networks/networks/", VLAN, "77", ".plan-areas a >> text=Checks", "findings/"),
         ("cluster/operation/", "[name$='growth_percent']", "41", "#stop-nodes", "wizard/nodes/"),
         ("networks/interfaces/", ".cell[name$='-address']", "", ".back-link", "wizard/addresses/"),
         ("servers/nodes/1/", "[name='item-serial']", "S-1", ".save-assumed a", "questions/"),
@@ -65,7 +68,7 @@ def test_each_kind_of_page_is_saved_through_each_kind_of_link(page, row):
         edited.fill(value)
         press(page, page.locator(link))
 
-        assert page.url.partition("#")[0].endswith(destination or row.get_absolute_url()), path
+        assert page.url.partition("#")[0].endswith(destination), path
         expect(page.get_by_role("button", name="Undo")).to_be_visible()
         visit(page, row, path)
         expect(page.locator(field).first).to_have_value(value)
@@ -150,15 +153,17 @@ def test_browser_warns_about_rows_that_have_not_been_pasted(scripted, row):
     scripted.once("dialog", lambda dialog: dialog.dismiss())
 
     with scripted.expect_event("dialog"):
-        scripted.get_by_role("link", name="Overview").click(no_wait_after=True)
+        scripted.locator(".plan-name").click(no_wait_after=True)
 
     assert version(row) == row.version
 
 
 @pytest.mark.very_slow
-def test_ticked_step_is_saved_when_progress_is_left(page, row):
+def test_ticked_step_is_saved_before_the_steps_are_left(page, row):
     visit(page, row, "documents/progress/")
-    page.locator("[name=done]").first.check()
+    page.locator("#ticks [name=done]").first.click()
+    expect(page.locator("h1")).to_have_text(re.compile(r"\b1 of \d+ steps done"))
+    page.locator("#dates > summary").click()
     leave(page, "Dates")
 
     assert page.url.endswith("tasks/window/")

@@ -13,17 +13,12 @@ from planner import plan_json
 from planner.models import Plan as PlanRow
 from planner.services import jobs, worker
 from tests.browser.conftest import barriers, in_both_modes, sign_in, violations
-from tests.browser.walk import press
+from tests.browser.walk import open_stage, press
 from tests.support.projects import a_bare_project
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 PHONE = {"width": 390, "height": 844}
-
-
-def navigate(page, *names):
-    for name in names:
-        press(page, page.get_by_role("banner").get_by_role("link", name=name, exact=True))
 
 
 def switcher(page):
@@ -51,16 +46,17 @@ def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, bro
     create_plan(hand, FIRST | {"Number of nodes": "3 nodes"})
     accept_option_b(browser, two_options(hand, worker.run_batch))
 
-    navigate(page, "Plans")
+    press(page, page.get_by_role("banner").get_by_role("link", name="Plans"))
     press(page, page.get_by_role("main").get_by_role("link", name="Contoso", exact=True).first)
     expect(switcher(page)).to_have_text(re.compile(r"Option B\s+Accepted"))
-    navigate(page, "Proposal", "Build")
+    open_stage(page, "Proposal")
+    open_stage(page, "Build")
     expect(switcher(page)).to_contain_text("Option B")
 
     switcher(page).click()
     expect(page.get_by_role("link", name="Option B Accepted Storage Spaces Direct")).to_be_visible()
     press(page, page.get_by_role("link", name="Option A Not chosen"))
-    expect(page.get_by_role("heading", name="Build plan for option A Not chosen")).to_be_visible()
+    expect(page.locator("h1")).to_have_text("This option was not chosen")
     assert barriers(page) == {}
     hand.press("Open accepted option B")
 
@@ -103,6 +99,6 @@ def test_header_fits_a_phone_and_works_by_keyboard(page, request, team, alice):
     with page.expect_navigation(url=f"**/{options['B'].code}/requirements/"):
         page.keyboard.press("Enter")
     bar.get_by_role("button", name="Design").press("Enter")
-    navigate(page, "Build")
+    open_stage(page, "Build")
 
     expect(page).to_have_url(re.compile(f"/{options['B'].code}/documents/$"))

@@ -139,6 +139,20 @@ def test_pages_of_a_job_with_a_risk_are_accessible_at_each_stage(page, team, ali
     press(page, page.locator("a[href*='/findings/fix/']").first)
     expect(page.locator("h1")).to_have_text("Review this fix")
     found["fix"] = barriers(page)
+    for route in ("plan", "plan-documents-order", "plan-documents-tests", "plan-handover"):
+        page.goto(order.url(route))
+        found[route] = barriers(page)
+    press(page, page.get_by_role("button", name="Mark as in operation"))
+    expect(page.locator("h1")).to_have_text("Mark as in operation although work is open?")
+    found["open work"] = barriers(page)
+    complete_steps(row, alice, slice(12))
+    page.goto(order.url("plan-documents-progress"))
+    expect(page.get_by_role("button", name="Copy").first).to_be_visible()
+    found["steps"] = barriers(page)
+    page.set_viewport_size({"width": 390, "height": 844})
+    page.get_by_role("button", name="All steps").click()
+    found["all steps on a phone"] = barriers(page)
+    page.set_viewport_size({"width": 1440, "height": 900})
 
     running = job_at("design", team, alice)
     complete_steps(running, alice, slice(1))
@@ -206,11 +220,12 @@ def test_long_title_without_spaces_wraps_within_viewport(scripted, team, alice, 
     sign_in(scripted, "alice@example.org")
 
     widths_px = []
-    for each in ("", "documents/", "findings/", "delete/"):
+    paths = ("", "documents/", "documents/order/", "handover/", "findings/", "delete/")
+    for each in paths:
         scripted.goto(f"/plans/{row.code}/{each}")
         widths_px.append(scripted.evaluate("document.documentElement.scrollWidth"))
 
-    assert widths_px == [width_px] * 4
+    assert widths_px == [width_px] * len(paths)
 
 
 def test_plan_list_cells_do_not_overlap_on_phone(scripted, team, alice):

@@ -18,7 +18,7 @@ from bench.entry import (
 )
 from planner.services import worker
 from tests.browser.conftest import barriers, sign_in
-from tests.browser.walk import press
+from tests.browser.walk import open_stage, press
 from tests.services.test_validation_files import DATA
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
@@ -36,24 +36,25 @@ def phone(browser, live_server):
     context.close()
 
 
-def expect_step(page, turn, stage, step):
-    """Assert that the plan list and the plan's page show the expected project stage and next step.
+def expect_step(page, mark, step, waiting_on=None):
+    """Assert that Plans and the home page show a stage's mark, the next step and who must act.
 
-    ``stage`` is a label such as "Sent", ``step`` is the text of the next step, and ``turn`` says
-    who must act, such as "Action required". The browser is left on the plan's page.
+    ``mark`` is a text such as "Order: done". The browser is left on the home page.
     """
     page.get_by_role("link", name="Plans", exact=True).first.click()
     line = page.get_by_role("row", name="Contoso")
-    expect(line).to_contain_text(f"{stage} {step}")
+    expect(line.get_by_role("img", name=mark)).to_be_visible()
+    expect(line).to_contain_text(step)
+    group = page.get_by_role("rowgroup").filter(has=line)
+    expect(group).to_contain_text("Waiting on others" if waiting_on else "Action required")
     line.get_by_role("link").click()
-    expect(page.get_by_role("region", name=step)).to_contain_text(f"{turn} since")
-    stages = page.get_by_role("list", name="Project stages").get_by_role("listitem")
-    expect(stages.and_(page.locator("[aria-current=step]"))).to_contain_text(stage)
-
-
-def navigate(page, name):
-    """Follow a link in the navigation above the page's content."""
-    press(page, page.get_by_role("navigation").get_by_role("link", name=name, exact=True))
+    expect(page.locator("h1")).to_contain_text(step)
+    stage, state = mark.split(": ")
+    expect(page.get_by_role("banner").get_by_role("link", name=stage).first).to_contain_text(state)
+    if waiting_on:
+        expect(page.get_by_role("main")).to_contain_text(f"Waiting on {waiting_on} since")
+    else:
+        expect(page.get_by_role("main")).not_to_contain_text("Waiting on")
 
 
 def expect_no_barriers(phone, *widths_px):
@@ -125,20 +126,20 @@ def test_project_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     create_proposal(hand)
     add_option(hand, {"Number of nodes": "3 nodes"})
     enter_prices(hand)
-    expect_step(page, "Action required", "Draft", "Send the proposal to Contoso")
+    expect_step(page, "Proposal: in progress", "Send the proposal to Contoso")
 
-    navigate(page, "Proposal")
+    open_stage(page, "Proposal")
     phone.goto(send(hand, worker.run_batch))
     expect_no_barriers(phone, 1440, 390)  # some clients read the page at a desk
-    expect_step(page, "Waiting on Contoso", "Sent", "Decision from Contoso due by")
+    expect_step(page, "Proposal: in progress", "Decision from Contoso due by", "Contoso")
 
     ask(phone)
-    expect_step(page, "Action required", "In discussion", "Reply to Jane Doe")
+    expect_step(page, "Proposal: needs attention", "Reply to Jane Doe")
     page.get_by_label("Your reply").fill("Yes, after the move.")
     hand.press("Send reply")
-    expect_step(page, "Waiting on Contoso", "Sent", "Decision from Contoso due by")
+    expect_step(page, "Proposal: in progress", "Decision from Contoso due by", "Contoso")
 
-    navigate(page, "Proposal")
+    open_stage(page, "Proposal")
     hand.enter({"Day rate": "1,100"})
     assert send(hand, worker.run_batch) == phone.url.partition("?")[0].partition("#")[0]
     phone.reload()
@@ -147,15 +148,14 @@ def test_project_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     expect(news).to_contain_text("from EUR 67,800 to EUR 67,400")
     accept_option_b(phone)
     expect_no_barriers(phone, 390)
-    expect_step(
-        page, "Action required", "Accepted", "Answer the open questions, then order the hardware"
-    )
+    expect_step(page, "Proposal: done", "Answer the open questions, then order the hardware")
 
+    hand.press("Open the order")
     hand.press("Mark as ordered")
-    delivery = "Answer the questions that were due before the order"
-    expect_step(page, "Waiting on the vendor", "Ordered", delivery)
-    navigate(page, "Checks")
-    navigate(page, "Open questions")
+    overdue = "Answer the questions that were due before the order"
+    expect_step(page, "Order: done", overdue)
+    open_stage(page, "Checks")
+    press(page, page.locator("#stop-open-questions"))
     page.get_by_text("Hardware details", exact=True).click()
     with page.expect_navigation():
         page.get_by_role("link", name="serial").click()
@@ -164,17 +164,15 @@ def test_project_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     hand.press("Create question link")
     phone.goto(page.get_by_role("textbox", name="Link URL").input_value())
     read_labels(phone)
-    expect_step(page, "Action required", "Ordered", "Review 3 answers to your questions")
+    expect_step(page, "Order: done", "Review 3 answers to your questions")
     hand.press("Review answers")
     hand.press("Review")
     hand.press("Save and continue")
-    expect_step(page, "Waiting on the vendor", "Ordered", delivery)
+    expect_step(page, "Order: done", overdue)
 
-    navigate(page, "Build")
-    navigate(page, "Validation")
+    open_stage(page, "Build")
+    press(page, page.locator("#stop-validation"))
     report = {"name": "report.htm", "mimeType": "text/html", "buffer": DATA}
     page.get_by_label("Test-Cluster report").set_input_files(report)
     hand.press("Upload report")
-    expect_step(
-        page, "Action required", "Built", "Answer the open questions, then hand over the cluster"
-    )
+    expect_step(page, "Handover: in progress", "Answer the open questions, then hand over")

@@ -109,7 +109,7 @@ def test_805_row_export_becomes_proposal_within_eight_clicks(scripted, alice, te
     press("link", "Compare server prices", "11 servers can run all 763 VMs with one server down")
     press("button", "Create 11 nodes", "Servers")
     page.wait_for_url("**/servers/")
-    header, step_bar = page.get_by_label("Plan", exact=True), page.get_by_label("Proposal steps")
+    header, step_bar = page.get_by_label("Stages", exact=True), page.get_by_label("Proposal steps")
     press("link", "Proposal", "What does it cost?", within=header)
     press("link", "Cost comparison", "Migrate or renew VMware", within=step_bar)
     press("link", "Plan migration waves", "763 VMs will be migrated in")

@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 import clusterwright
 from planner.core.baseline import start_change
 from tests.browser.conftest import barriers, find_message, sign_in
+from tests.browser.walk import press
 from tests.support.projects import a_running_project, save, with_node
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
@@ -27,5 +28,7 @@ def test_outdated_option_is_updated_and_becomes_today(scripted, team, alice):
     page.get_by_role("link", name="Show differences from Today").click()
     assert not barriers(page)
 
-    page.get_by_role("button", name="Make option A the new Today").click()
+    press(page, page.get_by_role("link", name="mark the change as in operation"))
+    for _ in range(2):  # The page asks once, because no step is recorded.
+        press(page, page.get_by_role("button", name="Mark as in operation"))
     expect(find_message(page, "Today now has the design of option A.")).to_be_visible()

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, sign_in
-from tests.browser.walk import press
+from tests.browser.walk import open_stage, press
 from tests.services.test_validation_files import DATA
 from tests.support.builders import a_node, a_plan
 
@@ -30,8 +30,8 @@ def test_uploading_validation_report_lists_tests_with_worse_results_than_predict
     row = create_plan(team=team, plan=a_plan(*nodes, windows_server="2016"), by=alice)
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{row.code}/")
-    press(page, page.get_by_role("link", name="Build", exact=True))
-    press(page, page.get_by_role("link", name="Validation", exact=True))
+    open_stage(page, "Build")
+    press(page, page.locator("#stop-validation"))
     file = {"name": NAME, "mimeType": "text/html", "buffer": FAULTY}
     page.get_by_label("Test-Cluster report").set_input_files(file)
 

@@ -54,6 +54,12 @@ def press(page, button):
         button.click()
 
 
+def open_stage(page, title):
+    """Follow a stage's link in the header, whatever its mark says."""
+    stages = page.get_by_role("navigation", name="Stages")
+    press(page, stages.get_by_role("link", name=re.compile(rf"^{title}\b")))
+
+
 def tab_to(page, control):
     """Move the focus to a control by keyboard."""
     for _ in range(MAX_STOPS):
