@@ -3,12 +3,14 @@
 import datetime
 
 import pytest
+from django.utils import timezone
 
+from planner.core.formatting import date
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.projects.stages import set_closed
 from tests.support.jobs import job_at, main_text, open_page
 from tests.support.orders import Order
-from tests.support.projects import current_status
+from tests.support.projects import current_status, save, with_node
 from tests.support.stages import marks, submit
 
 pytestmark = pytest.mark.usefixtures("stub_proposal_pdf")
@@ -94,3 +96,23 @@ def test_closed_project_keeps_its_list_without_a_deadline(web, team, alice):
 
     assert "Server" in page.texts("//table//th")
     assert "distributor" not in main_text(page)
+
+
+def test_late_delivery_of_a_changed_order_leads_to_a_new_version(web, team, alice):
+    row = job_at("ordered", team, alice)
+    save(row, alice, with_node("HV01", memory_gib=1024))
+    page = open_page(web, ORDER, row)
+
+    page = submit(page, "Save date", delivery_on=late_day(page))
+
+    assert "Publish the new dates" not in page.texts("//main//button")
+    assert page.follow("Send a new version").step == "send"
+
+
+def test_new_version_names_the_day_of_the_order_that_it_replaces(web, team, alice):
+    row = job_at("ordered", team, alice)
+    Order(row, alice).revise(discount_percent=5)
+
+    send = open_page(web, "plan-proposal-send", row)
+
+    assert f"order of {date(timezone.localdate())}" in send.texts("//p[@class='lede']")[0]
