@@ -220,8 +220,7 @@ def test_every_page_is_in_the_frame_and_its_links_open(sign_in, team, bob, mallo
         assert " ".join(page.xpath(f"{STAGES}/text()")).split() == stages, url
         assert texts(page, STATES) == states, url
         assert not any(each.startswith(root) for each in links(page, STATES)), url
-        if role == "guest":
-            assert not any("/proposal/" in each for each in links(page, "//a")), url
+        assert role != "guest" or not any("/proposal/" in each for each in links(page, "//a")), url
     paths = {page.base_url.removeprefix(root) for page in pages}
     expected = COMMON_PATHS | JOB_PATHS[job] | (EDITOR_PATHS if role == "editor" else set())
     assert {path for path in paths if not path.startswith("proposal/")} == expected
