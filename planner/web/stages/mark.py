@@ -1,5 +1,6 @@
 """The state and summary of a stage, or of one of its pages."""
 
+import datetime
 from dataclasses import dataclass
 from typing import Literal
 
@@ -24,6 +25,7 @@ class Mark:
     summary: str = ""
     level: Level | None = None
     remark: str = ""
+    at: datetime.datetime | None = None  # the time that the summary gives
 
     @property
     def label(self) -> str:

@@ -87,7 +87,7 @@ def _proposal(job: Job, sale: ProjectStatus) -> Mark:
     if sale.is_acceptance_implied:
         return Mark("passed", "No acceptance recorded" if sale.release else "Not sent")
     if accepted_at := sale.dates.get("accepted"):
-        return Mark("done", f"Accepted on {day(timezone.localdate(accepted_at))}")
+        return Mark("done", f"Accepted on {day(timezone.localdate(accepted_at))}", at=accepted_at)
     mark = _undecided_proposal(sale)
     if sale.stage == "operation" or (has_moved_on and not sale.proposal_id):
         return Mark("passed", f"{mark.summary}, not accepted")
@@ -108,7 +108,7 @@ def _order(job: Job) -> Mark:
     if job.sale is None:  # The order would tell a guest about the sale.
         return Mark("neutral", "The list of hardware and licenses")
     if ordered_at := job.sale.dates.get("ordered"):
-        return Mark("done", f"Ordered on {day(timezone.localdate(ordered_at))}")
+        return Mark("done", f"Ordered on {day(timezone.localdate(ordered_at))}", at=ordered_at)
     if job.design.buys_nothing and has_empty_order(job.row):
         return Mark("neutral", "Nothing to order")
     if job.is_past_build or (job.stage.has_begun and job.sale.stage != "accepted"):
@@ -138,4 +138,8 @@ def _handover(job: Job) -> Mark:
         return Mark(
             "current" if job.is_past_build or has_no_open_step else "ahead", "Not in operation"
         )
-    return operation_mark(job)
+    marked_at = job.sale.dates.get("operation") if job.sale else None
+    is_that_day = (
+        job.sale and marked_at and timezone.localdate(marked_at) == job.sale.in_operation_on
+    )
+    return replace(operation_mark(job), at=marked_at if is_that_day else None)
