@@ -21,7 +21,7 @@ from itertools import count, cycle
 from pathlib import Path
 from statistics import median
 
-REQUESTS, WARM_UP = 40, 5
+REQUESTS, WARM_UP = 77, 7
 MAX_GROWTH, MAX_BUILD_STEP = 1.1, 1.5
 LISTED_PLANS = 25
 FEW_VMS, MANY_VMS = "30 x 2/8/80", "160 x 2/8/100; 32 x 4/16/200; 8 x 8/64/500"
@@ -138,11 +138,11 @@ def compare(earlier: Path) -> bool:
         for name in ask(new).split("\t"):
             pairs = [(float(ask(old, name)), float(ask(new, name))) for _ in range(REQUESTS)]
             before, times[name] = map(median, zip(*pairs[WARM_UP:], strict=True))
+            ratio = median(now / then for then, now in pairs[WARM_UP:])  # The steps differ.
             limit, basis = MAX_GROWTH, "the earlier version"
             if name.endswith("build step"):
                 before = times[name.replace("build step", "wizard step")]
-                limit, basis = MAX_BUILD_STEP, "a wizard step"
-            ratio = times[name] / before
+                ratio, limit, basis = times[name] / before, MAX_BUILD_STEP, "a wizard step"
             is_missed = ratio > limit and not name.endswith("after a save")
             is_met = is_met and not is_missed
             remark = f"{ratio:.2f} times {basis} ({before:.0f} ms){', missed' if is_missed else ''}"

@@ -1,7 +1,7 @@
 """Caches each project's status for list pages. ``models.status_sources`` expires it."""
 
-import datetime
 from collections.abc import Iterable, Sequence
+from typing import cast
 
 from django.db import transaction
 from django.db.models import Max, Q
@@ -21,8 +21,11 @@ MAX_PER_REQUEST = 200
 def status_of(project: Project) -> ProjectStatus:
     """Return a project's status, recomputing it if it had expired when the project was loaded."""
     refresh_statuses([project])
-    status: ProjectStatus = adapter(ProjectStatus).validate_python(project.status)
-    return status
+    stored, status = vars(project).get("parsed_status", (None, None))
+    if status is None or stored is not project.status:  # A list asks several times for each row.
+        status = adapter(ProjectStatus).validate_python(project.status)
+        vars(project)["parsed_status"] = (project.status, status)
+    return cast(ProjectStatus, status)
 
 
 def is_closed(project: Project) -> bool:
@@ -37,8 +40,7 @@ def is_over(project: Project) -> bool:
 
 def refresh_statuses(projects: Iterable[Project]) -> None:
     """Recompute and store the status of those projects whose cached status has expired."""
-    today = timezone.localdate()
-    expired = {project.pk: project for project in projects if _has_expired(project, today)}
+    expired = {project.pk: project for project in projects if _has_expired(project)}
     if not expired:
         return
     locked_projects: list[Project] = []
@@ -56,10 +58,11 @@ def refresh_statuses(projects: Iterable[Project]) -> None:
     _set_statuses([project for project in expired.values() if project.waiting_on is None])
 
 
-def _has_expired(project: Project, today: datetime.date) -> bool:
+def _has_expired(project: Project) -> bool:
     if project.waiting_on is None:  # never computed, or cleared by a change to the project
         return True
-    return project.status_valid_until is not None and project.status_valid_until < today
+    valid_until = project.status_valid_until
+    return valid_until is not None and valid_until < timezone.localdate()
 
 
 def refresh_newest_statuses(rows: PlanQuerySet, limit: int = MAX_PER_REQUEST) -> int:
