@@ -419,3 +419,11 @@ def test_plans_opens_the_cluster_that_is_being_built(web, team, alice):
     complete_steps(dmz, alice, slice(5))
 
     assert marks(web, dmz)["build"] == "current"
+
+
+def test_guest_on_site_is_led_to_the_steps(alice, sound):
+    complete_steps(sound, alice, slice(1))
+
+    home = open_page(editing_guest(sound), "plan", sound)
+
+    assert home.follow("Open the steps").step == "progress"
