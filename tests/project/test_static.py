@@ -129,7 +129,8 @@ def test_first_visit_static_files_stay_within_size_budget():
 @pytest.mark.parametrize("name", ["base.html", "bare.html", "sharing/base.html"])
 def test_base_template_loads_styles_in_order_and_defers_scripts(name):
     text = (ROOT / "templates" / name).read_text()
-    styles = [*STYLES, "css/frame.css"] if name == "base.html" else STYLES
+    frame_styles = ["css/frame.css", "css/stage-marks.css", "css/stages.css"]
+    styles = [*STYLES, *frame_styles] if name == "base.html" else STYLES
 
     assert re.findall(r"rel=\"stylesheet\" href=\"{% static '([^']+)'", text) == styles
     assert all(" defer" in each for each in re.findall(r"<script[^>]*>", text))
