@@ -25,7 +25,7 @@ from planner.web.plan_access import OpenedPlan
 LOGGED = {
     "plan.stage": ("stage", "Project"),
     "plan.owner": ("stage", "Project"),
-    "evidence": ("evidence", "Build record"),
+    "evidence": ("evidence", "Build"),
     "link": ("sharing", "Link"),
     "guest": ("sharing", "Guest"),
     "invitation": ("invitation", "Invitation"),
