@@ -423,7 +423,7 @@ def test_next_step_leads_to_the_questions_for_the_order(web, team, alice, is_ord
     step = web.get(reverse("plan", args=[row.code])).context["next"]
 
     assert (step.title, step.url) == (title, reverse("plan-questions", args=[row.code]))
-    assert step.text.endswith("Some answers are needed before the order.")
+    assert step.asks == ("order",)
 
 
 def test_design_with_risks_leads_to_the_findings(hub):

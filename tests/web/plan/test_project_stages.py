@@ -82,7 +82,9 @@ def state(web, row):
     page = web.get(reverse("plan", args=[row.code]))
     waiting = re.search(r"· (Waiting on .+) since ", texts(page, "//*[@class='eyebrow']")[0])
     ((group, number, (line,)),) = web.get(reverse("plans")).context["groups"]
-    assert (number, texts(page, "//h1")) == (1, [line.step.title])
+    # In operation, the heading says since when, and the step follows it.
+    place = "//*[@class='lede']" if line.is_in_operation else "//h1"
+    assert (number, texts(page, place)[0].removesuffix(".")) == (1, line.step.title)
     assert (group == "Waiting on others") == bool(waiting)
     stage = line.state or STAGES[line.status.stage]
     return waiting[1] if waiting else group, stage, line.step.title
