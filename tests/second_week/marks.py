@@ -1,11 +1,9 @@
 """The marks of the stages agree on every page, and each tick is earned by the week's own record."""
 
-from urllib.parse import quote
-
 from planner.documents.build_progress import acceptance_progress
 from planner.documents.open_questions import due_questions
 from planner.rules import Level
-from tests.second_week.stage_actions import OPEN_BOXES
+from tests.second_week.stage_actions import OPEN_BOXES, lasting_key
 from tests.support.projects import reloaded
 from tests.support.stages import marks
 
@@ -15,7 +13,9 @@ def marks_agree_and_are_earned(week):
     week.log(f"    ticks: {', '.join(stage for stage, mark in shown.items() if mark == 'done')}")
     report = reloaded(week.option).run_rules()
     test_keys = {
-        quote(test.key) for group in acceptance_progress(week.plan, []) for test in group.tasks
+        lasting_key(week, test.key)
+        for group in acceptance_progress(week.plan, [])
+        for test in group.tasks
     }
     has_open_step = bool(week.board.open or week.board.page.xpath(OPEN_BOXES))
     is_accepted = 0 < week.accepted_version == len(week.published_starts)

@@ -1,5 +1,8 @@
 """What earns the marks of the stages: the order, the steps, the tests and going into operation."""
 
+import re
+
+from planner.web.build.ticks import PostedStep
 from tests.second_week.person import main_form
 from tests.second_week.work_actions import tick
 from tests.support.stages import upload_report as store_report
@@ -46,12 +49,15 @@ def pass_tests(week, person):
     if not boxes:
         return
     yield
-    if not person.submit(page.get_element_by_id("ticks"), {"done": boxes}).has_warning:
-        week.passed_tests.update(map(key_of, boxes))
+    person.submit(page.get_element_by_id("ticks"), {"done": boxes})  # A test may be gone by now.
+    week.passed_tests.update(lasting_key(week, PostedStep.parse(box).key) for box in boxes)
 
 
-def key_of(box):
-    return box.partition(":")[2].partition(" ")[0]
+def lasting_key(week, key):
+    """Return a test's key with the first name of a node that has been renamed."""
+    return re.sub(
+        r"renamed\d+", lambda name: week.first_names[name[0].upper()], key.lower()
+    ).lower()
 
 
 def upload_report(week, person):
