@@ -56,7 +56,7 @@ def review_assumptions(*, row: PlanRow, reply: ClientReply, by: User, apply: boo
     They are saved to ``row``, the accepted option, or to every cluster of its project. Return False
     if a colleague has already reviewed them.
     """
-    PlanRow.objects.select_for_update().only("pk").get(pk=reply.link.plan_id)
+    PlanRow.objects.of_project(row).lock()
     reply.refresh_from_db(fields=["read_at"])
     if not to_review(reply):
         return False

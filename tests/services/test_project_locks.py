@@ -3,23 +3,34 @@
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import replace
+from threading import Event
+from time import sleep
 
 import pytest
-from django.db import connection
+from django.db import connection, transaction
 
 from planner.models import Plan as PlanRow, Project
+from planner.offers.cost_edits import CostEdit
 from planner.services.approval import request_review
+from planner.services.company import adopt_company_name
+from planner.services.offers.options import add_option
+from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import save_plan
 from planner.services.projects.history import compute_statuses
 from planner.services.sharing import create_link, revoke_link
+from planner.services.teams.country import adopt_country
 from planner.services.teams.members import change_role
-from tests.support.projects import a_bare_project, current_status
+from planner.web.proposal.cost_sheets import save_offer_and_costs
+from tests.support.projects import a_bare_project, a_project, current_status, reloaded
 
 ROUNDS = 6
 
+pytestmark = [
+    pytest.mark.skipif(connection.vendor != "postgresql", reason="SQLite has no row locks"),
+    pytest.mark.django_db(transaction=True),
+]
 
-@pytest.mark.skipif(connection.vendor != "postgresql", reason="SQLite has no row locks")
-@pytest.mark.django_db(transaction=True)
+
 def test_concurrent_writes_neither_deadlock_nor_leave_stale_status(team, alice, bob):
     rows = a_bare_project(team, alice)
     actions = (
@@ -43,3 +54,65 @@ def test_concurrent_writes_neither_deadlock_nor_leave_stale_status(team, alice, 
     assert [run.exception() for run in runs] == [None] * len(runs)
     ((_, recomputed),) = compute_statuses([Project.objects.get()])
     assert current_status(rows["A"]) == recomputed
+
+
+def save_prices(row, by):
+    stored = current_offer(row)
+    offer = replace(read_offer(stored), day_rate_cents=99_900)
+    save_offer(stored=stored, offer=offer, version=stored.version, by=by)
+
+
+def save_prices_and_costs(row, by):
+    stored = current_offer(row)
+    offer = replace(read_offer(stored), day_rate_cents=99_900)
+    edit = CostEdit({}, {"markup-hardware": 10}, ())
+    save_offer_and_costs(stored=stored, offer=offer, edit=edit, version=stored.version, by=by)
+
+
+def save_country(row, by):
+    adopt_country(row=row, code="DE", by=by)
+
+
+def save_company_name(row, by):
+    adopt_company_name(team=row.team, name="Fabrikam IT", by=by)
+
+
+def wait_until_blocked():
+    with connection.cursor() as cursor:
+        for _ in range(200):
+            cursor.execute(
+                "SELECT 1 FROM pg_locks WHERE pg_backend_pid() = ANY(pg_blocking_pids(pid))"
+            )
+            if cursor.fetchone():
+                return
+            sleep(0.05)
+    pytest.fail("The save did not wait for the lock")
+
+
+@pytest.mark.parametrize(
+    "save", [save_prices, save_prices_and_costs, save_country, save_company_name]
+)
+def test_saving_prices_waits_for_a_colleague_who_adds_an_option(team, alice, bob, save):
+    row = a_project(team, alice)["A"]
+    stored = current_offer(row)
+    offer = replace(read_offer(stored), provider=replace(read_offer(stored).provider, name=None))
+    save_offer(stored=stored, offer=offer, version=stored.version, by=alice)
+    is_locked = Event()
+
+    def add_slowly():
+        with closing(connection), transaction.atomic():
+            PlanRow.objects.of_project(row).lock()
+            is_locked.set()
+            wait_until_blocked()
+            return add_option(row=row, by=bob)
+
+    def save_meanwhile():
+        with closing(connection):
+            is_locked.wait()
+            save(reloaded(row), alice)
+
+    with ThreadPoolExecutor(2) as pool:
+        added, saved = pool.submit(add_slowly), pool.submit(save_meanwhile)
+
+    assert (added.exception(), saved.exception()) == (None, None)
+    assert added.result().letter in read_offer(current_offer(row)).keys

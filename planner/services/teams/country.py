@@ -2,8 +2,8 @@
 
 from django.db import transaction
 
-from planner.models import Plan as PlanRow, Team, User
-from planner.services.company import company_digest, company_of, save_company
+from planner.models import Plan as PlanRow, User
+from planner.services.company import company_digest, company_of, lock_team, save_company
 from planner.services.plans.saving import save_plan
 from planner.services.teams.holidays import with_default_holidays
 
@@ -11,7 +11,7 @@ from planner.services.teams.holidays import with_default_holidays
 @transaction.atomic
 def adopt_country(*, row: PlanRow, code: str, by: User) -> None:
     """Store a team's country unless it has one, and give its holidays to this project's plans."""
-    team = Team.objects.select_for_update().get(pk=row.team_id)
+    team = lock_team(row.team)
     company = company_of(team)
     if company.country:
         return
