@@ -14,6 +14,7 @@ from planner.core.assumptions import (
     without_garbled_assumptions,
     without_stale_assumptions,
 )
+from planner.core.known_hardware.processors import is_processor_model
 from planner.core.paths import Names, map_parts, parts_at
 from planner.core.plan import Plan
 from planner.core.plan_templates import for_other_clients
@@ -127,9 +128,13 @@ def _with_one_vm_network(plan: Plan) -> Plan:
 
 def _without_suggested_sizes(plan: Plan) -> Plan:
     """Clear the sizes that followed the last workload. The designer would keep any that fit."""
+    with_processor_model = {
+        node.name for node in plan.nodes if is_processor_model(node.processor.model)
+    }
 
     def entered_size(names: Names, size: float | None) -> float | None:
-        return None if is_assumed(plan, *names) else size
+        is_of_model = names[-1] == "cores_per_socket" and names[1] in with_processor_model
+        return None if is_assumed(plan, *names) and not is_of_model else size
 
     def without_size(_: Names, volume: Volume) -> Volume:
         return replace(volume, size_gib=None) if volume.purpose == "csv" else volume

@@ -188,3 +188,12 @@ def test_copy_follows_the_next_clients_answers(name):
     assert {each.address[:8] for each in interfaces if each.network == lan} == {"10.44.0."}
     assert plan.vms[0].disks[0].volume
     assert sum(volume.size_gib for volume in plan.storage.volumes) > 20 * 200
+
+
+@pytest.mark.parametrize("with_vms", [False, True])
+def test_copy_keeps_the_cores_that_the_processor_model_supplied(with_vms):
+    source = quick_start({"server": "2 x Intel Xeon Gold 6430", "vms": "6 x 2/8/100"})
+
+    copy = copy_of(source, with_vms=with_vms)
+
+    assert {node.processor.cores_per_socket for node in copy.nodes} == {32}
