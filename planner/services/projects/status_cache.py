@@ -28,7 +28,7 @@ def status_of(project: Project) -> ProjectStatus:
     return cast(ProjectStatus, status)
 
 
-def is_closed(project: Project) -> bool:
+def is_project_closed(project: Project) -> bool:
     return project.closed_at is not None and status_of(project).closed_at is not None
 
 

@@ -97,7 +97,7 @@ def _proposal(job: Job, sale: ProjectStatus) -> Mark:
 def _undecided_proposal(sale: ProjectStatus) -> Mark:
     if sale.declined_at:
         return attention(f"Declined on {day(timezone.localdate(sale.declined_at))}")
-    if sale.until and sale.is_over:
+    if sale.until and sale.has_expired:
         return attention(f"Expired on {day(sale.until)}")
     if sent_at := sale.dates.get("sent"):
         return Mark("current", f"Sent on {day(timezone.localdate(sent_at))}")

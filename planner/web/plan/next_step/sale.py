@@ -127,7 +127,7 @@ def step_when_published(row: PlanRow, status: ProjectStatus) -> NextStep:
     """Return the step for a version that has been published but has not reached the client."""
     name = _version_name(status)
     url = reverse("plan-proposal-send", args=[row.code])
-    if status.is_over:
+    if status.has_expired:
         text = f"{name.capitalize()} expired on {date(status.until)} before it was sent."
         return NextStep("Publish a new version", text, "Review and send", url)
     if not status.proposal_id:
@@ -155,7 +155,7 @@ def step_when_sent(row: PlanRow, status: ProjectStatus) -> NextStep:
     if status.is_declined:
         document = "proposal" if status.offer else "build plan"
         return NextStep(f"Revise and resend the {document}", "", *revise)
-    if status.is_over:
+    if status.has_expired:
         text = f"{name} expired on {date(status.until)}. To extend it, publish a new version."
         return NextStep(f"Follow up with {client}", text, *revise)
     title = (
