@@ -7,13 +7,15 @@ from planner.core.paths import with_value
 from planner.models import CompanyDetails
 from planner.services.company import company_of
 from planner.services.offer_defaults import new_offer
+from planner.services.plans.built_clusters import plan_next_change
 from planner.services.plans.saving import create_plan
+from planner.services.projects.stages import enter_stage
 from tests.agreement.phrases import html
 from tests.change_plan.test_dates import SATURDAYS, migration
 from tests.documents.test_installers import designed
 from tests.support.orders import Order
 from tests.support.pages import form_data
-from tests.support.projects import save
+from tests.support.projects import reloaded, save
 from tests.web.proposal.test_proposal import offer_of
 
 pytestmark = pytest.mark.django_db
@@ -176,3 +178,42 @@ def test_previous_total_includes_the_premium_for_nights_and_weekends(team, alice
     save(row, alice, lambda plan: with_value(plan, "nodes/*/memory_gib", 768))
 
     assert shown_total().previous_total == accepted
+
+
+@pytest.mark.parametrize(
+    ("country", "rate", "name"),
+    [("US", "", "sales tax"), ("AU-NSW", "10", "GST"), ("DE", "", "VAT")],
+)
+def test_cleared_name_returns_to_the_teams_own(web, row, proposal_url, country, rate, name):
+    enter(web, proposal_url, {"country": country, "tax_name": "Levy"})
+
+    enter(web, proposal_url, {"tax_name": "", "vat_percent": rate})
+
+    assert offer_of(row).taxes[0].name == next_taxes(row)[0][0] == name
+
+
+@pytest.mark.usefixtures("stub_proposal_pdf")
+@pytest.mark.parametrize(
+    ("earlier", "is_remarked"),
+    [
+        ({"vat_percent": 22}, True),
+        ({"vat_percent": 24}, False),
+        ({"vat_percent": 0}, False),
+        ({"vat_percent": 20, "currency": "GBP"}, False),
+        ({"vat_percent": 10, "tax_name": "GST"}, False),
+    ],
+)
+def test_returning_client_keeps_the_rate_and_prices_names_the_current_one(
+    web, team, alice, earlier, is_remarked
+):
+    built = create_plan(team=team, plan=designed(), by=alice)
+    Order(built, alice, **{"currency": "EUR"} | earlier).accept()
+    enter_stage(row=reloaded(built), stage="operation", by=alice)
+    CompanyDetails.objects.create(team=team, currency="EUR", tax_name="VAT", vat_percent=24)
+    change = plan_next_change(row=built, by=alice)
+
+    page = web.post(reverse("plan-proposal", args=[change.code]), follow=True)
+
+    assert offer_of(change).vat_percent == earlier["vat_percent"]
+    remarks = [notice.text for notice in page.context["notices"] if "24%" in notice.text]
+    assert ["22%" in text for text in remarks] == [True] * is_remarked
