@@ -82,6 +82,7 @@ class Task:
     ends_on: datetime.date | None = None
     starts_at: datetime.datetime | None = None
     planned_on: datetime.date | None = None  # the first day, had all work been done on time
+    is_done: bool = False
     note: str = ""
     client_note: str = ""  # The note again, if the proposal prints it
     done_by: str = ""  # Somebody other than the consultant's firm

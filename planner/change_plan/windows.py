@@ -111,6 +111,7 @@ def _with_dates(
                 starts_at=start if is_timed else None,
                 window=(first_day if finished else window_day) if group.is_in_window else None,
                 planned_on=planned[group.tasks[0].number - 1].start.date(),
+                is_done=finished is not None,
             )
             tasks.append(dated_task)
     return tuple(reversed(tasks))

@@ -1,14 +1,18 @@
 """Tells the consultant which calculated quantities differ from those in an earlier offer."""
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from planner.core.formatting import number
+from planner.core.plan import Plan
 from planner.documents.proposal.english.words import quantity
+from planner.offers.same_product import counted_as_sold
 from planner.offers.schema import DESIGN, Offer, Piece, SidePurchase
 
 
-def corrected_quantities(earlier: Offer, current: Offer) -> Iterator[str]:
+def corrected_quantities(
+    earlier: Offer, current: Offer, plans: Mapping[str, Plan]
+) -> Iterator[str]:
     """Yield a phrase such as "Network adapter: 3 instead of 2" for each difference.
 
     Quantities that a user entered are left out, and so are options that were added since.
@@ -22,7 +26,8 @@ def corrected_quantities(earlier: Offer, current: Offer) -> Iterator[str]:
     }
     earlier_days = {phase.name: phase.days for phase in earlier.phases or ()}
     for key in current.keys:
-        before, after = _quantities(earlier, key), _quantities(current, key)
+        before = _quantities(earlier, key)
+        after = counted_as_sold(plans[key], _quantities(current, key), before)
         # The lines of a new option have no quantities until its prices are first saved.
         amounts = [(name, before[piece], after[piece]) for piece, name in names.items() if before]
         for kind, name in purchases.items():

@@ -19,5 +19,6 @@ def find_corrections(stored: StoredOffer, draft: Draft) -> Corrections:
     published = released_offer(stored.plan)
     if published and set(published.keys).isdisjoint(draft.offer.keys):
         published = None  # It was for another job, such as the assessment.
-    items = corrected_quantities(published or read_offer(stored), draft.prepared.proposal.offer)
+    earlier = published or read_offer(stored)
+    items = corrected_quantities(earlier, draft.prepared.proposal.offer, draft.plans)
     return Corrections(tuple(items), published is not None)

@@ -35,6 +35,7 @@ from planner.web.grid.row_form import RowForm
 from planner.web.grid.row_grid import RowGrid
 from planner.web.http import PageRequest, file_headers
 from planner.web.plan_access import plan_page, recoverable_form_page
+from planner.web.proposal.cost_sheets import keep_listed_costs
 from planner.web.recovered_input import take_input
 
 
@@ -183,6 +184,7 @@ def page(request: PageRequest, pk: int) -> HttpResponse:
     fault = ""
     if is_post and grid.is_valid():
         new_prices = [ListedPrice(**values) for values in grid.values()]
+        keep_listed_costs(team)
         try:
             prices.save_price_list(team=team, prices=new_prices, seen=digest_seen, by=request.user)
         except prices.PriceListError as error:

@@ -19,7 +19,7 @@ from planner.services.offers.storing import create_offer, current_offer, read_of
 from planner.services.offers.work_estimates import comparable_job
 from planner.services.plans.saving import create_plan
 from planner.services.project_schedule import project_schedule
-from tests.support.builders import example
+from tests.support.builders import a_plan, example
 from tests.support.offers import TODAY, offer_for
 from tests.support.pages import form_data
 from tests.support.projects import save
@@ -191,4 +191,6 @@ def test_corrected_work_is_stated_in_the_billed_unit():
         for days in (3.5, 4)
     )
 
-    assert list(corrected_quantities(earlier, current)) == ["Deployment: 32 hours instead of 28"]
+    assert list(corrected_quantities(earlier, current, {"A": a_plan()})) == [
+        "Deployment: 32 hours instead of 28"
+    ]

@@ -23,7 +23,7 @@ from planner.documents.proposal.english.deadlines import describe_support_gap, s
 from planner.documents.proposal.english.kept_hosts import client_title
 from planner.documents.proposal.english.migration_work import migration_work, with_arrangements
 from planner.documents.proposal.english.scope import for_options
-from planner.documents.proposal.english.task_phrases import describe_overrun
+from planner.documents.proposal.english.task_phrases import describe_overrun, with_done_mark
 from planner.documents.proposal.english.words import options_named, sentence
 from planner.documents.proposal.english.work_exclusions import work_exclusions
 from planner.documents.proposal.english.work_overview import work_overview
@@ -227,7 +227,7 @@ def _offered_task(work: ChangePlan, task: Task, offer: Offer) -> OfferedTask:
         affected=_affected_vms(work, task),
         may_stop_vms=task.downtime != "none",
         period=work.timetable.period_of(task.number).title if work.timetable else "",
-        when=task.when,
+        when=with_done_mark(task.when, [task]),
         overrun=describe_overrun(work, task, offer),
     )
 

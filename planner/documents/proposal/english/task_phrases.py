@@ -75,6 +75,11 @@ def describe_dates(tasks: Tasks) -> str:
     return date_range(min(days), max(days)) if days else "to be agreed"
 
 
+def with_done_mark(when: str, tasks: Tasks) -> str:
+    """Say beside their date that tasks are done, which they can be in a revision of an order."""
+    return f"{when} (done)" if all(task.is_done for task in tasks) else when
+
+
 def describe_time(tasks: Tasks, *, has_am_pm: bool) -> str:
     """Return the dates, or the weekday and the start of tasks in one maintenance window."""
     first = tasks[0]
@@ -199,7 +204,11 @@ def _outage_days(tasks: Tasks) -> str:
 def _day(task: Task) -> str:
     """Return a task's first day without the year, which the period around it gives."""
     day = task.starts_on
-    return f"{day.day} {MONTHS[day.month - 1]}" if day else "a day to be agreed"
+    return (
+        with_done_mark(f"{day.day} {MONTHS[day.month - 1]}", [task])
+        if day
+        else "a day to be agreed"
+    )
 
 
 def _outage(task: Task) -> str:

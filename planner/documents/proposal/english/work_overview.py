@@ -14,6 +14,7 @@ from planner.documents.proposal.english.task_phrases import (
     describe_effect,
     describe_time,
     describe_work,
+    with_done_mark,
 )
 from planner.documents.proposal.english.words import count_with_noun
 from planner.documents.proposal.english.work_exclusions import work_of_others
@@ -45,7 +46,7 @@ def work_overview(
 def _period(tasks: Tasks, offer: Offer) -> OfferedPeriod:
     effect = describe_effect(tasks)
     return OfferedPeriod(
-        when=describe_time(tasks, has_am_pm=offer.has_month_first),
+        when=with_done_mark(describe_time(tasks, has_am_pm=offer.has_month_first), tasks),
         work=describe_work(tasks),
         effect=effect or "None planned",
         may_stop_vms=bool(effect),

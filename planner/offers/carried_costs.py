@@ -1,0 +1,43 @@
+"""Lets a cost go wherever its price goes when a vendor or a model is filled in.
+
+The costs are derived on reading, so no stored key changes.
+"""
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from planner.core.plan import Plan
+from planner.offers.cost_edits import has_listed_cost, listed_key
+from planner.offers.margin import Costs, cost_key
+from planner.offers.pieces import priced_quantities
+from planner.offers.same_product import line_before_naming, same_products
+from planner.offers.schema import Offer, Price
+
+
+def with_carried_costs(costs: Costs, saved: Offer, plans: Mapping[str, Plan]) -> Costs:
+    """Add the cost of each planned item that has one only under fewer names."""
+    lines = saved.prices or ()
+    line_by_piece = {line.piece: line for line in lines}
+    carried = dict(costs)
+    for plan in plans.values():
+        for piece in priced_quantities(plan):
+            source = line_by_piece.get(piece) or line_before_naming(lines, piece, plans)
+            if source is None or cost_key(line := replace(source, piece=piece)) in costs:
+                continue
+            variants = (replace(line, piece=earlier) for earlier in same_products(plan, piece))
+            costed = [variant for variant in variants if cost_key(variant) in costs]
+            if any(_gave_its_price(line_by_piece.get(other.piece), source) for other in costed):
+                newest = costed[0]  # It lacks the fewest names.
+                carried[cost_key(line)] = costs[cost_key(newest)]
+                if has_listed_cost(newest, costs):
+                    carried[listed_key(line)] = costs[listed_key(newest)]
+    return carried
+
+
+def _gave_its_price(earlier: Price | None, source: Price) -> bool:
+    """Return whether ``source`` is the line ``earlier``, or was saved with that line's price.
+
+    A model that replaced another has no such price, and so gets no cost.
+    """
+    cents = earlier.unit_price_cents if earlier else None
+    return earlier is source or (cents is not None and cents == source.unit_price_cents)

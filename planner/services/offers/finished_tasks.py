@@ -1,0 +1,39 @@
+"""Reads the finished tasks, which move the dates of all that follow them."""
+
+from collections.abc import Mapping
+from datetime import timedelta
+
+from django.utils import timezone
+
+from planner.change_plan import change_plan
+from planner.core.project_dates import FinishedTask, OfferProgress, OptionProgress
+from planner.models import Plan as PlanRow
+from planner.services.build_records import records_of
+from planner.services.done_tasks import done_tasks
+from planner.services.offers.options import clusters_of_project
+
+MIN_HOURS_TO_RECORD = 24  # for the rest of a window's work, before it counts as left over
+
+
+def recorded_progress(options: Mapping[str, PlanRow]) -> OfferProgress:
+    return {key: tasks for key, row in options.items() if (tasks := option_progress(row))}
+
+
+def option_progress(row: PlanRow) -> OptionProgress:
+    """Return the finished tasks of an option's clusters, named as in ``plan_for_offer``."""
+    clusters = clusters_of_project(row)
+    rows = clusters if len(clusters) > 1 else {"": row}
+    return {name: tasks for name, cluster in rows.items() if (tasks := finished_tasks(cluster))}
+
+
+def finished_tasks(row: PlanRow) -> tuple[FinishedTask, ...]:
+    plan = row.document
+    if not (plan.has_tasks and records_of(row).exists()):
+        return ()
+    window_hours = (plan.work.window.hours or 0) if plan.work.window else 0
+    now = timezone.localtime().replace(tzinfo=None)
+    finished = []
+    for key, ended_at in done_tasks(row, plan, change_plan(plan)).items():
+        is_over = (now - ended_at) / timedelta(hours=1) > max(window_hours, MIN_HOURS_TO_RECORD)
+        finished.append(FinishedTask(key, ended_at.date(), is_over))
+    return tuple(finished)
