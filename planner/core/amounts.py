@@ -85,6 +85,11 @@ _WITH_SEPARATOR = re.compile(r"(?<![0-9.,])[0-9]+[.,](?:[0-9.,]*[0-9])")  # 8,5 
 
 
 _FULL_WIDTH = {0xFEE0 + code: code for code in range(0x21, 0x7F)}  # East Asian keyboards
+# The invisible marks that Hebrew and Arabic formats put around a number
+DIRECTION_MARKS = dict.fromkeys(
+    (0x061C, 0x200E, 0x200F, *range(0x202A, 0x202F), *range(0x2066, 0x206A))
+)
+_PLAIN = {**_FULL_WIDTH, **DIRECTION_MARKS}
 TWO_VALUES = re.compile(r"[1-9][0-9]+(?:,[1-9][0-9]+)+")  # 60,80 or 60,80,120
 
 Values = tuple[float, ...]
@@ -146,7 +151,7 @@ class AmountReader:
         hold more than one amount. ``header_unit`` is the unit in the column header. If there is
         none and the amounts would be implausibly large, they are assumed to be in a smaller unit.
         """
-        cells = [text.translate(_FULL_WIDTH) for text in texts if text.strip()]
+        cells = [text.translate(_PLAIN) for text in texts if text.strip()]
         decimal = self.decimal or decimal_separator(cells, several=several)
         reader = replace(self, header_unit=header_unit or self.header_unit, decimal=decimal)
         if self.unit not in SMALLER_UNITS or reader.header_unit:
@@ -191,7 +196,7 @@ class AmountReader:
         """
         readings: list[Readings] = []
         factors = set()
-        for amount in _split_cell(text.translate(_FULL_WIDTH)):
+        for amount in _split_cell(text.translate(_PLAIN)):
             readings.append(self._readings(amount, several=True))
             unit_match = re.search(rf"[0-9]\s*({_UNIT})", amount)
             factors.add(conversion_factor(unit_match[1], self.unit) if unit_match else None)
@@ -202,7 +207,7 @@ class AmountReader:
         return self._resolve_readings(readings)
 
     def _match(self, text: str) -> re.Match[str] | None:
-        text = text.translate(_FULL_WIDTH).strip()
+        text = text.translate(_PLAIN).strip()
         if self.words:  # Only at the ends, so that "2 nodes 100" does not become 2 100.
             words = rf"(?<![a-z])(?:{self.words})(?![a-z])"
             text = re.sub(rf"^{words}|{words}(?=\D{{0,40}}$)", "", text, flags=re.IGNORECASE)
@@ -374,7 +379,7 @@ def possible_values(figures: str, decimal: str = "") -> Values:
 
     ``1,500`` gives both 1500 and 1.5, unless the decimal separator is given in ``decimal``.
     """
-    figures = figures.translate(_FULL_WIDTH).strip()
+    figures = figures.translate(_PLAIN).strip()
     grouped = (
         _GROUPS.fullmatch(figures) or _LAKHS.fullmatch(figures) or _THOUSANDS.fullmatch(figures)
     )

@@ -44,3 +44,11 @@ def test_usual_sign_of_a_currency_is_read(text, currency, cents):
 def test_unreadable_part_of_an_amount_is_quoted(text, part):
     with pytest.raises(ValueError, match=f"\u201c{part}\u201d"):
         read_cents(text)
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["\u200f15,480.50\u00a0\u200f\u20aa", "\u200e15,480.50", "\u206615,480.50\u2069 \u061cSAR"],
+)
+def test_direction_marks_are_ignored(text):
+    assert read_cents(text) == 1_548_050
