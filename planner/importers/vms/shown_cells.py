@@ -6,16 +6,26 @@ formula that was never calculated. These cells get the text that they would have
 
 import re
 import zipfile
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from typing import IO, Any
 from xml.etree import ElementTree
 
 from planner.core.amounts import LARGEST, unambiguous_text
 
 STYLES = "xl/styles.xml"
-PERCENT_FORMATS = ("9", "10")  # the built-in formats 0% and 0.00%
+PERCENT_FORMATS = {"9": "0%", "10": "0.00%"}  # These are built in.
 # In these parts of a number format, a percent sign is only text, and does not scale the value.
 LITERAL = re.compile(r'"[^"]*"|[\\_*].|\[[^\]]*\]')
+# A currency in a number format: "[$€-407]" with its locale, quoted text, or a bare sign
+CURRENCY_TEXT = re.compile(
+    r'\[\$([^\]-]+)(?:-([^\]]*))?\]|"([^"]+)"|\[[^\]]*\]|[_*].|([$\u00a3\u00a5\u20a0-\u20bf])'
+)
+DOLLAR_LOCALES = {
+    **dict.fromkeys(("409", "en-us"), "US"),
+    **dict.fromkeys(("1009", "c0c", "en-ca", "fr-ca"), "CA"),
+    **dict.fromkeys(("c09", "en-au"), "AU"),
+    **dict.fromkeys(("1409", "en-nz"), "NZ"),
+}
 REFERENCE = re.compile(r"([A-Z]{1,3})([0-9]{1,7})")
 ERROR = re.compile(rb"""t=["']e["']""")
 # The end of a formula, followed by an empty value or by the end of its cell.
@@ -27,10 +37,11 @@ class ShownCells:
 
     def __init__(self, archive: zipfile.ZipFile) -> None:
         self.archive = archive
-        self.percent_styles: Collection[str] = ()
+        self.formats: dict[str, str] = {}
         if STYLES in archive.namelist():
             with archive.open(STYLES) as member:
-                self.percent_styles = _percent_styles(member)
+                self.formats = _number_formats(member)
+        self.percent_styles = {style for style, code in self.formats.items() if _is_percent(code)}
 
     def read(self, part: str) -> dict[tuple[int, int], str]:
         """Return the texts of these cells in a sheet, by zero-based row and column."""
@@ -38,6 +49,18 @@ class ShownCells:
             return {}
         with self.archive.open(part) as member:
             return {place: text for place, cell in _cells(member) if (text := self._text(cell))}
+
+    def format_texts(self, part: str) -> set[tuple[int, str]]:
+        """Return each column with the texts, such as currency signs, that its formats add."""
+        by_style = {style: _added_text(code) for style, code in self.formats.items()}
+        texts: set[tuple[int, str]] = set()
+        if any(by_style.values()):
+            with self.archive.open(part) as member:
+                for (_, column), cell in _cells(member):
+                    is_number = cell.get("t", "n") == "n" and cell.findtext("{*}v")
+                    if is_number and (text := by_style.get(cell.get("s", "0"))):
+                        texts.add((column, text))
+        return texts
 
     def _may_have_any(self, part: str) -> bool:
         """Search the sheet as text, which is many times faster than parsing it."""
@@ -85,19 +108,29 @@ def put_texts(
             rows[down][across] = text
 
 
-def _percent_styles(member: IO[bytes]) -> frozenset[str]:
-    """Return the indexes of the cell styles that show a number as a percentage."""
+def _number_formats(member: IO[bytes]) -> dict[str, str]:
+    """Return the number format of each cell style by its index, or "" for most built-in ones."""
     styles = ElementTree.parse(member)  # noqa: S314 - the caller refuses entities
-    is_percent = dict.fromkeys(PERCENT_FORMATS, True)
+    codes = dict(PERCENT_FORMATS)
     for number_format in styles.iterfind("{*}numFmts/{*}numFmt"):
-        code = LITERAL.sub("", number_format.get("formatCode", ""))
-        positive_section = code.split(";")[0]
-        is_percent[number_format.get("numFmtId", "")] = "%" in positive_section
-    return frozenset(
-        str(index)
+        codes[number_format.get("numFmtId", "")] = number_format.get("formatCode", "")
+    return {
+        str(index): codes.get(style.get("numFmtId", ""), "")
         for index, style in enumerate(styles.iterfind("{*}cellXfs/{*}xf"))
-        if is_percent.get(style.get("numFmtId", ""))
-    )
+    }
+
+
+def _is_percent(code: str) -> bool:
+    return "%" in LITERAL.sub("", code).split(";")[0]
+
+
+def _added_text(code: str) -> str:
+    """Return what a format prints beside a positive number. A locale tells which dollar it is."""
+    texts = []
+    for sign, locale, quoted, bare_sign in CURRENCY_TEXT.findall(code.split(";")[0]):
+        country = DOLLAR_LOCALES.get(locale.lower(), "") if sign == "$" else ""
+        texts.append(f"{country}{sign}{quoted}{bare_sign}")
+    return " ".join(filter(None, texts))
 
 
 def _column_index(letters: str) -> int:

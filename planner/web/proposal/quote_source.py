@@ -6,9 +6,11 @@ from django import forms
 from django.core.exceptions import ValidationError
 from django.core.files.uploadedfile import UploadedFile
 
-from planner.importers.quotes import Quote
+from planner.importers.quote_sheets import quote_in
+from planner.importers.quotes import Quote, SheetDetails
 from planner.importers.table_export import csv_text
 from planner.importers.text_tables import parse_pasted_cells
+from planner.plan_json import adapter
 from planner.web.grid.row_paste import read_uploaded_sheets
 
 NO_PDF = (
@@ -41,7 +43,11 @@ class QuoteSourceForm(forms.Form):
             return values
         delimiter = "," if "is-csv" in self.data else _find_delimiter(text)
         try:
-            self.quote = Quote(_rows_in_file(file) if file else _pasted_rows(text, delimiter))
+            if file:
+                self.quote = _quote_in_file(file)
+            else:
+                sheet = _posted_sheet(self.data.get("sheet", ""))
+                self.quote = Quote(_pasted_rows(text, delimiter), sheet)
         except ValueError as error:
             raise ValidationError({"file" if file else "text": str(error)}) from None
         return values
@@ -51,15 +57,24 @@ class QuoteSourceForm(forms.Form):
         """Return the cells for the review to post back. No spreadsheet opens this text."""
         return csv_text(self.quote.cells, escape=str)
 
+    @property
+    def sheet_as_text(self) -> str:
+        return str(adapter(SheetDetails).dump_json(self.quote.sheet).decode())
 
-def _rows_in_file(file: UploadedFile[Any]) -> list[list[str]]:
-    """Return the rows of the file's longest sheet, without the empty ones."""
+
+def _quote_in_file(file: UploadedFile[Any]) -> Quote:
     if file.read(5) == b"%PDF-":
         raise ValueError(NO_PDF)
     file.seek(0)
-    rows = max((sheet.rows for sheet in read_uploaded_sheets(file)), key=len, default=())
-    cells = [[str(cell).strip() for cell in row] for row in rows]
-    return [row for row in cells if any(row)]
+    return quote_in(read_uploaded_sheets(file))
+
+
+def _posted_sheet(text: str) -> SheetDetails:
+    try:
+        details: SheetDetails = adapter(SheetDetails).validate_json(text or "{}")
+    except ValueError:
+        raise ValueError("The review could not be read. Select the quote's file again.") from None
+    return details
 
 
 def _find_delimiter(text: str) -> str:

@@ -1,0 +1,139 @@
+"""Finds the currencies that a quote names, whether in codes, signs or words."""
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from planner.core.money import CURRENCIES, CURRENCY, LETTER_SIGNS, currency_in
+from planner.importers.quotes import Columns, Quote
+
+# A plain dollar or crown becomes its sign, which stands for whichever one the proposal has.
+NAMES = {
+    "USD": r"(?:U\.?S\.?|United States|American)[ -]?(?:dollars?|\$)|dollars? (?:US|am.ricains?)",
+    "CAD": r"Canadian dollars?|dollars? canadiens?|CDN ?\$?",
+    "AUD": r"Australian dollars?",
+    "NZD": r"(?:New Zealand|NZ) dollars?",
+    "SGD": r"Singapore dollars?",
+    "HKD": r"Hong Kong dollars?",
+    "$": r"dollars?",
+    "EUR": r"(?<=\b[ie]n )euros?|euros?(?![ -](?!pri)\w)",  # but not a "Euro plug"
+    "GBP": r"(?:pounds? )?sterling(?! \w)|(?:British|UK|GB) pounds?|(?<=\bin )pounds?|^\W*pounds?$",
+    "CHF": r"Swiss francs?|(?:Schweizer )?Franken|francs? suisses?",
+    "DKK": r"Danish kron\w+|danske kroner",
+    "NOK": r"Norwegian kron\w+|norske kroner",
+    "SEK": r"Swedish kron\w+|svenska kronor",
+    "kr": r"kron[eo]r",
+    "PLN": r"z[l\u0142]otys?",
+    "CZK": r"korun[ay]?",
+    "HUF": r"forints?",
+    "RON": r"Romanian le[iu]",
+    "ILS": r"shekels?",
+    "INR": r"rupees?",
+    "MYR": r"ringgit",
+    "MXN": r"Mexican pesos?|pesos mexicanos",
+    "PHP": r"Philippine pesos?",
+    "ZAR": r"(?:South African|(?<=\bin)) rands?|^\W*rand$",
+    "NGN": r"naira",
+    "KES": r"Kenyan? shillings?",
+    "AED": r"dirhams?",
+    "SAR": r"riyals?",
+    "BRL": r"R\$|Brazilian rea(?:l|is)",
+    "JPY": r"yen|\u00a5",
+    "CNY": r"yuan|renminbi|RMB",
+}
+_NAME = re.compile(
+    "|".join(rf"(?<![^\W\d])({words})(?![^\W\d])" for words in NAMES.values()), re.IGNORECASE
+)
+_KNOWN = CURRENCIES | NAMES.keys()
+_LABEL = re.compile(
+    r"\b(?:curr(?:ency)?(?: code)?|ccy|w\u00e4hrung|devise|valuta)\b\W*", re.IGNORECASE
+)
+_UNCLEAR_SIGN = re.compile(r"(?<![A-Z])\$|\bkr\b")
+
+
+class QuoteCurrency(NamedTuple):
+    """What a quote says about its currency, compared with the one that is expected.
+
+    Its label, headers, amounts or totals name the ``others``. Only a note or a number format names
+    those that are ``hinted``, each with that text. ``is_named`` is true if it clearly names the
+    expected one.
+    """
+
+    others: set[str]
+    hinted: dict[str, str]
+    is_named: bool
+
+
+def find_currency(quote: Quote, columns: Columns, expected: str) -> QuoteCurrency:
+    stated = [*_labels(quote), *_cost_texts(quote, columns)]
+    totals = [row.name for row in quote.rows(columns) if row.is_total and not row.is_hidden]
+    hints = list(_notes(quote, columns))
+    hints += [text for column, text in quote.sheet.format_texts if column in columns.costs]
+
+    def is_named_in(texts: list[str]) -> bool:
+        clear_texts = (_UNCLEAR_SIGN.sub("", _with_codes(text)) for text in texts)
+        return any(expected in _currencies(text, expected) for text in clear_texts)
+
+    if not is_named_in(stated + totals):  # Otherwise, another total is only for information.
+        stated += totals
+    others = {code for text in stated for code in _currencies(text, expected)} - {expected}
+    hinted: dict[str, str] = {}
+    for text in hints:
+        for code in _currencies(text, expected, in_prose=True) - {expected}:
+            hinted.setdefault(code, text)
+    return QuoteCurrency(others, hinted, is_named_in(stated + hints))
+
+
+def _with_codes(text: str) -> str:
+    codes = list(NAMES)
+    return _NAME.sub(lambda match: f" {codes[(match.lastindex or 1) - 1]} ", text)
+
+
+def _currencies(text: str, expected: str, *, in_prose: bool = False) -> set[str]:
+    """Return the currencies in a text. In prose, "SR" or "Ft" is far more often something else."""
+    text = _with_codes(text)
+    codes = set()
+    for match in CURRENCY.finditer(text):
+        if not (in_prose and match[0] in LETTER_SIGNS):
+            codes.add(currency_in(text[match.start() :], expected))
+    return codes & _KNOWN  # but not "NET"
+
+
+def _labels(quote: Quote) -> Iterator[str]:
+    """Yield what follows each label such as "Currency", or else what stands below it."""
+    for index, cells in enumerate(quote.cells):
+        for column, text in enumerate(cells):
+            match = _LABEL.search(text)
+            if match is None or index in quote.sheet.hidden_rows:
+                continue
+            if index == quote.body.start - 1:
+                yield from (quote.cells[row][column] for row in quote.body)
+            following = (text[match.end() :], *cells[column + 1 :])
+            value = _with_codes(next(filter(None, following), "")).strip()
+            if CURRENCY.match(value):
+                yield value.partition(" ")[0] if len(value.split()) > 2 else value
+            elif match.end() == len(text) and index + 1 < len(quote.cells):
+                yield quote.cells[index + 1][column]
+
+
+def _cost_texts(quote: Quote, columns: Columns) -> Iterator[str]:
+    """Yield the costs, their headers, and any currency that has a cell of its own beside them."""
+    for column in columns.costs:
+        yield quote.headers[column]
+        for row in quote.body:
+            cells = quote.cells[row]
+            if quote.numbers[row][column]:
+                yield cells[column]
+                yield from (
+                    text for text in cells[max(0, column - 1) : column + 2] if text in _KNOWN
+                )
+
+
+def _notes(quote: Quote, columns: Columns) -> Iterator[str]:
+    """Yield the texts above the header, and those in the rows without a quantity."""
+    for index, cells in enumerate(quote.cells):
+        has_quantity = columns.quantity is not None and quote.numbers[index][columns.quantity]
+        is_item = index in quote.body and has_quantity
+        if not (is_item or index == quote.body.start - 1 or index in quote.sheet.hidden_rows):
+            numbers = quote.numbers[index] if index in quote.body else [None] * quote.width
+            yield from (text for text, number in zip(cells, numbers, strict=True) if number is None)

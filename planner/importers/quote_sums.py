@@ -1,0 +1,236 @@
+"""Decides which rows of a quote count, and leaves to the user what its totals do not prove.
+
+A row may be a total under any label, a component of the bundle above it, or hidden. Counting one
+of these twice, or not at all, changes a cost without any sign.
+"""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from itertools import accumulate, combinations, groupby, takewhile
+from typing import Literal, NamedTuple, TypeVar
+
+from planner.core.grouping import by_key
+from planner.importers.quotes import Columns, Quote, QuoteRow
+
+Kind = Literal["total", "bundle", "hidden", "price-unit"]
+Member = TypeVar("Member")
+MAX_SEPARATE_DOUBTS = 8  # With more before one total, those of a kind stand or fall together.
+
+
+class Doubt(NamedTuple):
+    """A question about ``rows``, which the user answers with yes or no.
+
+    It is whether they are a total, whether they are components of the ``bundle``, whether they
+    count although they are hidden, or whether their prices are for several ``pieces``. If a total
+    ``is_likely``, only the quote's other totals can overrule that.
+    """
+
+    kind: Kind
+    rows: Sequence[QuoteRow]
+    bundle: QuoteRow | None = None
+    pieces: int = 1
+    is_likely: bool = False
+
+    @property
+    def key(self) -> str:
+        return self.kind if self.kind == "price-unit" else f"{self.kind}-{self.rows[0].index}"
+
+    @property
+    def cents(self) -> int:
+        return sum(row.cents for row in self.rows)
+
+
+def read_rows(
+    quote: Quote, columns: Columns, answers: Mapping[str, bool]
+) -> tuple[list[QuoteRow], list[Doubt]]:
+    """Return the rows, and the doubts that need ``answers``. Until then, those rows are out."""
+    rows, questions = _priced_rows(quote, columns, answers)
+    doubts = _find_totals(rows)
+    doubts += _find_bundles(rows, _indexes(doubts))
+    doubts += _find_hidden(rows, _indexes(doubts))
+    proven = _prove(rows, doubts)
+    for doubt in sorted(doubts, key=lambda doubt: doubt.rows[0].index):
+        is_left_out = proven.get(doubt.key, True)
+        if doubt.key not in proven and not doubt.is_likely:
+            questions.append(doubt)
+            if doubt.key in answers:
+                is_left_out = answers[doubt.key] != (doubt.kind == "hidden")
+        if is_left_out:
+            _leave_out(doubt)
+    _mark_sections(rows)
+    return rows, questions
+
+
+def _priced_rows(
+    quote: Quote, columns: Columns, answers: Mapping[str, bool]
+) -> tuple[list[QuoteRow], list[Doubt]]:
+    """Read the prices for one piece or for several, whichever a total or the user says."""
+    per_piece, per_pieces = quote.rows(columns), quote.rows(columns, per_pieces=True)
+    amounts = {row.index: row.cents for row in per_pieces}
+    differing = [row for row in per_piece if row.cents != amounts.get(row.index)]
+    if not differing or _adds_up(per_piece):
+        return per_piece, []
+    if _adds_up(per_pieces):
+        return per_pieces, []
+    pieces = quote.pieces_per_price(differing[0].index, columns)
+    doubt = Doubt("price-unit", differing, pieces=pieces)
+    return per_pieces if answers.get(doubt.key) else per_piece, [doubt]
+
+
+def _adds_up(rows: Sequence[QuoteRow]) -> bool:
+    cents = sum(row.cents for row in rows if row.quantity)
+    return any(row.cents == cents for row in rows if not row.quantity)
+
+
+def _indexes(doubts: Sequence[Doubt]) -> set[int]:
+    return {row.index for doubt in doubts for row in doubt.rows}
+
+
+def _subsets(members: Sequence[Member]) -> Iterator[tuple[Member, ...]]:
+    for count in range(len(members) + 1):
+        yield from combinations(members, count)
+
+
+def _find_totals(rows: Sequence[QuoteRow]) -> list[Doubt]:
+    """Mark the totals that have no quantity, and return those that look like an item."""
+    hidden = {row.index for row in rows if row.is_hidden}
+    charges = {row.index for row in rows if not row.quantity}
+    optional = [group for group in (hidden, charges, _indexes(_find_bundles(rows, ()))) if group]
+    omissions = [set().union(*groups) for groups in _subsets(optional)]
+    has_unit_costs = any(row.has_unit_cost for row in rows)
+    doubts = []
+    above: list[QuoteRow] = []  # without the totals
+    section: list[QuoteRow] = []
+    for row in rows:
+        lacks_unit_cost = has_unit_costs and not row.has_unit_cost
+        summed = _summed_items(row, above, omissions, ends_anywhere=lacks_unit_cost)
+        is_certain = (len(summed) > 1 and (lacks_unit_cost or not row.quantity)) or (
+            row.has_total_word and bool(lacks_unit_cost or (summed and not row.has_unit_cost))
+        )
+        if row.quantity and (is_certain or _may_be_total(row, summed, section)):
+            doubts.append(Doubt("total", [row], is_likely=is_certain))
+        if row.is_total or is_certain:
+            row.is_total = not row.quantity
+            section = []
+        else:
+            above.append(row)
+            section += [row] if row.quantity and not row.is_hidden else []
+    return doubts
+
+
+def _may_be_total(row: QuoteRow, summed: Sequence[QuoteRow], section: Sequence[QuoteRow]) -> bool:
+    """Round prices add up by chance, so a row with a unit cost must sum its whole section."""
+    if not (summed and section and summed[0].index <= section[0].index):
+        return len(summed) > 1 and not row.has_unit_cost
+    quantities = (1, sum(item.quantity or 0 for item in summed))
+    return not row.has_unit_cost or (len(summed) > 1 and row.quantity in quantities)
+
+
+def _summed_items(
+    row: QuoteRow,
+    above: Sequence[QuoteRow],
+    omissions: Sequence[Collection[int]],
+    *,
+    ends_anywhere: bool,
+) -> list[QuoteRow]:
+    """Return the items of the longest run ``above`` that makes a row's amount.
+
+    The run may skip the rows in one of the ``omissions``, and ends at the row unless it
+    ``ends_anywhere``.
+    """
+    longest: list[QuoteRow] = []
+    for omitted in omissions if row.cents > 0 else ():
+        kept = [other for other in above if other.index not in omitted]
+        sums = list(accumulate((other.cents for other in kept), initial=0))
+        start_by_sum = dict(zip(reversed(sums), range(len(kept), -1, -1), strict=True))
+        for end in range(len(kept) + 1) if ends_anywhere else (len(kept),):
+            start = start_by_sum.get(sums[end] - row.cents, end)
+            items = [other for other in kept[start:end] if other.quantity]
+            longest = max(longest, items, key=len)
+    return longest
+
+
+def _find_bundles(rows: Sequence[QuoteRow], totals: Collection[int]) -> list[Doubt]:
+    """Return each run of two or more items that add up to the item above them."""
+    doubts: list[Doubt] = []
+    taken = set(totals)
+
+    def is_free(row: QuoteRow) -> bool:
+        return bool(row.quantity) and row.index not in taken
+
+    for shown in (rows, [row for row in rows if not row.is_hidden]):
+        for position, row in enumerate(shown):
+            below = list(takewhile(is_free, shown[position + 1 :])) if is_free(row) else []
+            sums = list(accumulate(item.cents for item in below))
+            if row.cents and row.cents in sums[1:]:
+                components = below[: sums.index(row.cents, 1) + 1]
+                doubts.append(Doubt("bundle", components, bundle=row))
+                taken.update(item.index for item in components)
+    return doubts
+
+
+def _find_hidden(rows: Sequence[QuoteRow], doubted: Collection[int]) -> list[Doubt]:
+    def is_open(row: QuoteRow) -> bool:
+        return row.is_hidden and bool(row.quantity) and row.index not in doubted
+
+    return [Doubt("hidden", list(run)) for is_hidden, run in groupby(rows, is_open) if is_hidden]
+
+
+def _prove(rows: Sequence[QuoteRow], doubts: Sequence[Doubt]) -> dict[str, bool]:
+    """Return for each doubt that one of the totals decides whether its rows are left out."""
+    likely_totals = _indexes([doubt for doubt in doubts if doubt.is_likely])
+    proven: dict[str, bool] = {}
+    section_start, is_section_over = 0, False
+    for position, row in enumerate(rows):
+        if row.quantity and row.index not in likely_totals:
+            section_start, is_section_over = position if is_section_over else section_start, False
+        elif position and not row.is_hidden:
+            for start in (section_start, 0):
+                proven |= _explain(row.cents, rows[start:position], doubts, proven)
+            is_section_over = is_section_over or not row.is_charge
+    return proven
+
+
+def _explain(
+    cents: int, rows: Sequence[QuoteRow], doubts: Sequence[Doubt], proven: Mapping[str, bool]
+) -> dict[str, bool]:
+    """Return what is left out in every way in which ``rows`` make a total, and what in none."""
+    indexes = {row.index for row in rows}
+    doubts = [doubt for doubt in doubts if doubt.rows[0].index in indexes]
+    open_doubts = [doubt for doubt in doubts if doubt.key not in proven]
+    item_cents = sum(row.cents for row in rows if row.quantity)
+    item_cents -= sum(doubt.cents for doubt in doubts if proven.get(doubt.key))
+    charges = (row.cents for row in rows if not (row.quantity or row.is_total))
+    with_charges = set(accumulate(charges, initial=item_cents))  # Freight comes before the tax.
+    groups = [[doubt] for doubt in open_doubts]
+    if len(groups) > MAX_SEPARATE_DOUBTS:
+        groups = list(by_key((doubt.kind, doubt) for doubt in open_doubts).values())
+    ways = []
+    for chosen in _subsets(groups):
+        left_out = [doubt for group in chosen for doubt in group]
+        if cents + sum(doubt.cents for doubt in left_out) in with_charges:
+            ways.append({doubt.key for doubt in left_out})
+    outcomes = {doubt.key: {doubt.key in way for way in ways} for doubt in open_doubts}
+    return {key: outcome.pop() for key, outcome in outcomes.items() if len(outcome) == 1}
+
+
+def _leave_out(doubt: Doubt) -> None:
+    for row in doubt.rows:
+        if doubt.kind == "total":
+            row.quantity, row.is_total, row.is_consistent = None, True, True
+        else:
+            row.is_left_out = True
+    if doubt.bundle:
+        doubt.bundle.components = list(doubt.rows)
+
+
+def _mark_sections(rows: Sequence[QuoteRow]) -> None:
+    section, is_in_section = 0, False
+    for row in rows:
+        is_in_section = is_in_section and not row.starts_section  # below an option's heading
+        row.starts_section = row.is_item and not (is_in_section or row.unread)
+        section += row.starts_section
+        row.section = section
+        if row.is_item and not row.unread:
+            is_in_section = True
+        elif not (row.quantity or row.is_charge or row.is_hidden):
+            is_in_section = False
