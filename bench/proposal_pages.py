@@ -1,19 +1,24 @@
 """Benchmark of a sent proposal and of a large quote: ``.venv/bin/python -m bench.proposal_pages``.
 
 Prints the median CPU time of the pages that compare a draft with the version that was sent, and of
-the review of a quote with the most rows that are allowed.
+the review of a quote with the most rows that are allowed. It then compares Prices and the preview
+for 40 and 400 custom lines that have a cost.
 """
 
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from itertools import count
 
 from bench.many_plans import measure_median_ms
 from bench.memory import in_memory
 from bench.plans import plan_of
+from planner.offers.margin import cost_key
+from planner.offers.schema import Price
 
 QUOTE_ROWS = 500
+LINE_COUNTS = (40, 400)
 
 
 def large_quote() -> str:
@@ -25,6 +30,13 @@ def large_quote() -> str:
     return "\n".join(rows)
 
 
+def custom_lines(line_count: int) -> list[Price]:
+    return [
+        Price(group="hardware", name=f"Part {number}", quantity={"A": 2}, unit_price_cents=6000)
+        for number in range(line_count)
+    ]
+
+
 def main() -> None:
     team, user = in_memory()
     from django.conf import settings
@@ -34,6 +46,7 @@ def main() -> None:
     from planner.services.offers.options import first_option
     from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
     from planner.services.plans.saving import create_plan
+    from planner.web.proposal.cost_sheets import save_costs
     from tests.support.offers import offer_for
     from tests.support.projects import release
 
@@ -72,6 +85,22 @@ def main() -> None:
     }
     for name, task in tasks.items():
         print(f"{name:36} {measure_median_ms(task):7.1f} ms")
+
+    stored = current_offer(row)
+    assert stored is not None
+    offer = read_offer(stored)
+    for name, path in (("Prices", "proposal/"), ("Preview", "proposal/text/")):
+        times = []
+        for line_count in LINE_COUNTS:
+            lines = custom_lines(line_count)
+            edited = replace(offer, prices=(*(offer.prices or ()), *lines))
+            stored = save_offer(stored=stored, offer=edited, version=stored.version, by=user).stored
+            save_costs(stored, dict.fromkeys(map(cost_key, lines), 5000))
+            times.append(measure_median_ms(partial(view, f"/plans/{row.code}/{path}")))
+        few, many = times
+        print(
+            f"{name + ', by custom lines':36} {few:7.1f} ms, {many:.1f} ms ({many / few:.1f} times)"
+        )
 
 
 if __name__ == "__main__":

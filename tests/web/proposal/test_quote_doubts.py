@@ -1,5 +1,6 @@
 """A quote is read as its sender meant it, and the page asks where that is in doubt."""
 
+import cProfile
 from dataclasses import replace
 
 import pytest
@@ -299,6 +300,22 @@ def test_import_adds_no_more_lines_than_prices_can_hold(job, count, questions):
     )
 
     assert job.review(HEAD + rows).use_first("hardware").questions == questions
+
+
+@pytest.mark.parametrize("values", [{}, {"optional": True}, {"unit_price_cents": 0}])
+@pytest.mark.parametrize("route", ["plan-proposal-edit-prices", "plan-proposal-edit-text"])
+def test_each_further_line_takes_the_same_work(job, route, values):
+    design_lines = offer_of(job.row).prices
+    calls = []
+    for count in (20, 40, 60):
+        lines = [replace(line, **values) for line in custom_lines(count)]
+        job.order.revise(prices=(*design_lines, *lines))
+        job.web.get(job.order.url(route))  # fills the caches
+        with cProfile.Profile() as profile:
+            job.web.get(job.order.url(route))
+        calls.append(sum(entry.callcount for entry in profile.getstats()))
+
+    assert calls[2] - calls[1] < 1.05 * (calls[1] - calls[0])
 
 
 def test_prices_saves_a_proposal_that_already_has_too_many_lines(job):
