@@ -88,7 +88,7 @@ def accept(week, person):
         week.is_closed = False  # The client's answer revives the project.
     elif person.post(week.url("plan-stage"), {"stage": "accepted", "option": "A"}).has_warning:
         return
-    week.accepted_version, week.accepted_plan = release.number, week.plan
+    week.accepted_version, week.ordered_plan = release.number, week.plan
     if not week.is_start_new:
         week.start = week.published_starts[-1]
 
@@ -115,11 +115,15 @@ def update_software(week, person):
     week.monkeypatch.setattr(change_days, "HANDOVER_DAYS", change_days.HANDOVER_DAYS + 0.5)
 
 
-def _run_publishing_jobs(week):
+def run_worker():
     """Run the worker, without the drafts that pages have queued in advance."""
     Export.objects.all().delete()
     OfferDocument.objects.exclude(kind=RELEASE).delete()
     worker.run_batch()
+
+
+def _run_publishing_jobs(week):
+    run_worker()
     if Release.objects.count() > len(week.published_starts):
         start = date.fromisoformat(released_offer(week.today).start_on)
         week.log(f"    published with the start {start}")
@@ -127,4 +131,6 @@ def _run_publishing_jobs(week):
         if week.start and (week.accepted_version or week.start >= timezone.localdate()):
             assert start == week.start, f"Published the start {start} instead of {week.start}"
         week.published_starts.append(start)
+        week.look_at_dates()
+        week.told_schedule = week.schedule
         week.is_start_new, week.is_closed, week.planned_days = False, False, {}

@@ -13,13 +13,16 @@ OPEN_BOXES = "//*[@id='ticks']//input[@name='done']/@value"
 
 def _press(week, person, route, name, value):
     """Select a button if the page has it, and return whether the product took it."""
+    seen = week.board
     buttons = person.open(week.url(route)).xpath(
         f"//main//button[@name='{name}'][@value='{value}']"
     )
     if not buttons:
         return False
     yield
-    return not person.submit(next(buttons[0].iterancestors("form")), {name: value}).has_warning
+    reply = person.submit(next(buttons[0].iterancestors("form")), {name: value})
+    assert not (reply.has_warning and week.board is seen), "The page refused its own button"
+    return not reply.has_warning
 
 
 def mark_ordered(week, person):

@@ -6,26 +6,24 @@ what they did. To run other weeks than the usual ones, name their seeds:
 
     TEST_WEEKS=0-299 .venv/bin/pytest tests/second_week
 
-A year goes on from the order to the handover, a copy for another client and the next change. This
-command runs 200 years, and counts their actions:
+A year goes on from the order to the handover, a copy for another client and the next change. The
+years with odd seeds are in ``test_order_year.py``. This command runs 200 years of both kinds, and
+prints how often each action was completed. A run of 100 or more fails if one never was.
 
-    TEST_YEARS=0-199 .venv/bin/pytest tests/second_week -k year -n auto -rP |
-        grep -o "finishes .*" | sort | uniq -c
+    TEST_YEARS=0-199 .venv/bin/pytest tests/second_week -k year -m "" -n auto --dist load
 
 ``TEST_ROUNDS`` makes the weeks longer. A round has one action of Bob's and two of Alice's.
 
 An action is a generator that takes the week and a person. It opens a page, yields once, and then
-submits the page and updates the week's record. It returns early if there is nothing to do. To add
-one, give it a weight in one of the tables below.
+submits the page and updates the week's record. It returns early if there is nothing to do, and
+fails if the product refuses what the record allows. To add one, give it a weight in a table below.
 """
 
 import os
 from collections import Counter
-from datetime import UTC, datetime, time
 from random import Random
 
 import pytest
-import time_machine
 
 from tests.second_week import (
     design_actions as design,
@@ -36,10 +34,11 @@ from tests.second_week import (
     work_actions as work,
     year_actions as year,
 )
+from tests.second_week.action_counts import PROPERTY
 from tests.second_week.clock import pass_days
 from tests.second_week.marks import marks_agree_and_are_earned
+from tests.second_week.story import YEARS, seeds
 from tests.second_week.week import Week
-from tests.support.clock import TODAY
 from tests.support.generated import count_cases
 
 ROUNDS = int(os.environ.get("TEST_ROUNDS", "2"))
@@ -94,13 +93,7 @@ ANY_YEAR = {
     year.copy_for_another_client: 4,
 }
 AFTER_ORDER = ANY_YEAR | {year.import_quote: 14, year.enter_delivery: 18, year.send_new_dates: 40}
-
-
-def seeds(variable, count):
-    if chosen := os.environ.get(variable):
-        first, _, last = chosen.partition("-")
-        return range(int(first), int(last or first) + 1)
-    return range(count)
+DETAILS = (design.rename_node, design.rename_vms, design.save_model)  # They leave an order alone.
 
 
 def begin(week, person, weights):
@@ -118,8 +111,12 @@ def finish(week, person, waiting):
     week.remember()
     next(waiting, None)
     week.look()
+    is_detail = any(action.__name__ == waiting.__name__ for action in DETAILS)
+    if is_detail and week.before.plan == week.ordered_plan:
+        week.ordered_plan = week.plan
     for invariant in week.invariants:
         invariant(week)
+    week.finished[waiting.__name__] += 1
 
 
 def opening(week, project, seed):
@@ -131,12 +128,6 @@ def opening(week, project, seed):
     if seed % 5 == 1:
         return [*proposal, sale.approve], WITH_PROPOSAL
     return [first, week.random.choice([work.tick_steps, work.finish_tasks])], {}
-
-
-@pytest.fixture
-def clock():
-    with time_machine.travel(datetime.combine(TODAY, time(12), UTC).timestamp()) as traveler:
-        yield traveler
 
 
 @pytest.fixture
@@ -155,6 +146,7 @@ def week(seed, project, clock, team, alice, bob, monkeypatch, stub_proposal_pdf)
 
 def do_in_turn(week, actions):
     person = week.people[1]
+    week.expect(actions)
     for action in actions:
         waiting = action(week, person)
         for _ in waiting:
@@ -164,6 +156,7 @@ def do_in_turn(week, actions):
 def do_at_random(week, project, further_weights, rounds):
     quick, slow = week.people
     weights = Counter(ANY_WEEK) + Counter(BY_PROJECT[project]) + Counter(further_weights)
+    week.expect(further_weights)  # The others are too rare in a year, and the weeks cover them.
     for _ in range(rounds):
         stale = begin(week, slow, weights)
         for _ in range(2):
@@ -183,15 +176,16 @@ def test_what_people_entered_and_agreed_stays(seed, project, week):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", seeds("TEST_YEARS", count_cases(28, sample=2)))
-def test_order_and_marks_stand_through_a_year(seed, project, week):
+@pytest.mark.parametrize("seed", [seed for seed in YEARS if seed % 2 == 0])
+def test_order_and_marks_stand_through_a_year(seed, project, week, record_property):
     week.invariants.append(marks_agree_and_are_earned)
     do_in_turn(week, week.random.choice([[], [work.set_window]]))
-    if seed % 4 == 1:  # Some jobs have no proposal.
+    if seed % 8 == 0:  # Some jobs have no proposal.
         weights = ANY_YEAR
     else:
         weights = AFTER_ORDER
         do_in_turn(week, [sale.create_proposal, year.import_quote, sale.send, sale.accept])
+        assert week.accepted_version, "The proposal could not be published and accepted"
         do_in_turn(week, [year.enter_delivery])
 
     do_at_random(week, project, weights, ROUNDS)
@@ -205,3 +199,4 @@ def test_order_and_marks_stand_through_a_year(seed, project, week):
     work_done = [action for action in work_done if week.random.random() < 0.8]
     do_in_turn(week, [year.reopen_project, *work_done, stages.go_live])
     do_in_turn(week, [year.copy_for_another_client, year.add_node_a_year_later])
+    record_property(PROPERTY, dict(week.finished))

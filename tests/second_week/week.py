@@ -1,7 +1,6 @@
 """A project during its second week, with the test's own record of what people did."""
 
 from datetime import date, timedelta
-from itertools import count
 from typing import NamedTuple
 
 from django.urls import reverse
@@ -15,6 +14,7 @@ from planner.web.wizard.steps import tasks_step
 from tests.second_week.board import Board, parts_of_change, parts_of_migration
 from tests.second_week.invariants import INVARIANTS
 from tests.second_week.person import Person
+from tests.second_week.story import Story
 from tests.support.progress import listed_groups
 from tests.support.projects import reloaded
 from tests.support.stored import now
@@ -43,13 +43,13 @@ class Before(NamedTuple):
     is_relied_on: bool
 
 
-class Week:
+class Week(Story):
     def __init__(self, option, users, random, monkeypatch, clock):
-        self.random, self.monkeypatch, self.clock = random, monkeypatch, clock
+        super().__init__(random)
+        self.monkeypatch, self.clock = monkeypatch, clock
         self.people = [Person(user) for user in users]
         self.option = reloaded(option)
         self.today = self.option.project.first_plan
-        self._numbers = count(100)
 
         self.first_names = {}  # by each later name of a node or VM
         self.texts = {}  # a Writing for each text that was saved and not knowingly replaced
@@ -62,7 +62,9 @@ class Week:
         self.start = None  # the start that was last entered or accepted
         self.is_start_new = False  # It was entered after the last publication.
         self.published_starts = []  # the start that each version must have
-        self.accepted_version, self.accepted_plan = 0, None
+        self.accepted_version = 0
+        self.ordered_plan = None  # the accepted design, with the details that were entered since
+        self.told_schedule = {}  # the dates of the newest version, or those that were sent later
         self.orders = {}  # what the client agreed to, by version
         self.delivery = None  # the supplier's date
         self.is_closed = self.is_ordered = self.is_in_operation = False
@@ -123,14 +125,6 @@ class Week:
     def tasks_url(self, **query):
         return self.url("plan-wizard", tasks_step(self.plan).slug, **query)
 
-    def log(self, line):
-        print(line)  # noqa: T201 - pytest shows the story of a week that fails
-
-    def choose(self, values):
-        value = self.random.choice(values)
-        self.log(f"    {value}")
-        return value
-
     def choose_day(self, weekday):
         today = timezone.localdate()
         day = today + timedelta(weekday - today.weekday())
@@ -144,13 +138,10 @@ class Week:
         self.log(f"    task {task.number}: {', '.join(sorted(task.work))}")
         return task
 
-    def new_number(self):
-        return next(self._numbers)
-
     def new_text(self):
         return f"Text {self.new_number()}"
 
     def new_name(self, old):
-        name = f"RENAMED{next(self._numbers)}"
+        name = f"RENAMED{self.new_number()}"
         self.first_names[name] = self.first_names.get(old, old)
         return name

@@ -7,89 +7,103 @@ from datetime import timedelta
 from django.urls import reverse
 
 from planner import plan_json
-from planner.models import Plan as PlanRow
+from planner.models import NewDates, Plan as PlanRow
 from planner.models.costs import CostSheet
-from planner.offers.margin import cost_key, cost_of
 from planner.offers.purchases import purchases
-from planner.services.offers.accepted import is_accepted
 from planner.services.offers.storing import current_offer, read_offer
 from tests.second_week.clock import pass_days
+from tests.second_week.quotes import quote_questions, review_quote, save_quote
 from tests.support.projects import reloaded
 from tests.web.plan.test_returning_client import hardware
 from tests.web.wizard.pages import open_step, visit
 
 ORDER = "plan-documents-order"
-COLUMNS = {"column-name": 0, "column-quantity": 1, "column-unit": 2}
 OWN_DESIGN = {"choices": "yes", "planned": "other"}  # none of the suggested changes
 
 
 def import_quote(week, person):
-    """Import the cost of a line, and of a rack that the proposal may not have yet."""
-    url = week.url("plan-proposal-quote")
-    cost = week.choose([400, 650, 1200])
-    text = f"Description|Qty|Unit\nRack|1|{cost}"
-    choices = {"row-1": "hardware", "markup-hardware": "10"}
-    if is_accepted(reloaded(week.option)):  # A new line would need a new order.
-        lines = _goods(week)
-        if not lines:
-            return
-        line = week.random.choice(lines)
-        text = f"Description|Qty|Unit\nPart|{line.quantity['A']:g}|{cost}"
-        choices = {"row-1": cost_key(line), f"markup-{line.group}": "10"}
-    form = person.post(url, {"text": text, **COLUMNS, **choices}).page.get_element_by_id("review")
-    questions = form.xpath(".//*[@role='status']//li//text()")
-    if questions:  # The stored lines are those of the order, and the page follows the design.
-        assert week.accepted_plan not in (None, week.plan), f"The quote raises {questions}"
-        return
-    (digest,) = form.xpath(".//button[@name='save']/@value")
+    """Import the cost of a rack or, once a new line would need a new order, of an existing one."""
+    seen, cost = week.board, week.choose([400, 650, 1200])
+    form = _review_quote(week, person, cost)
     yield
-    before = _goods(week)
-    if person.submit(form, {"save": digest}).page is not None:
-        return
-    costs = CostSheet.objects.get().values
-    quoted = [line for line in _goods(week) if cost_of(line, costs) == 100 * cost]
-    assert quoted, "No line has the quoted cost"
-    if is_accepted(reloaded(week.option)):
-        assert _prices(_goods(week)) == _prices(before), "The quote changed an accepted price"
-    elif "Rack" not in _prices(before):
-        assert _prices(quoted)["Rack"] == 110 * cost
+    before = _prices(week)
+    if not save_quote(person, form):
+        assert week.board is not seen, "The quote was refused, although nothing has changed"
+        form = _review_quote(week, person, cost)
+        assert save_quote(person, form), "The quote was refused again"
+    if week.accepted_version:
+        assert CostSheet.objects.get().values[form.fields["row-1"]] == 100 * cost
+        assert _prices(week) == before, "The quote changed an accepted price"
+    else:
+        assert _prices(week)["Rack"] == 110 * cost
 
 
-def _goods(week):
+def _review_quote(week, person, cost):
+    url, rows = week.url("plan-proposal-quote"), [("Rack", 1, cost)]
+    choices = {"row-1": "hardware", "markup-hardware": "10"}
+    if week.accepted_version:
+        uses = review_quote(person, url, rows, {}).inputs["row-1"]
+        key = week.random.choice(uses.xpath("optgroup[@label='The cost of']/option/@value"))
+        choices = {"row-1": key, f"units-{key}": 1}
+    form = review_quote(person, url, rows, choices)
+    assert not quote_questions(form)
+    return form
+
+
+def _prices(week):
     lines = read_offer(current_offer(reloaded(week.today))).prices
-    goods = (line for line in lines if line.group != "services" and line.quantity.get("A"))
-    return [line for line in goods if not (line.piece and line.piece.owned)]
-
-
-def _prices(lines):
     return {line.name: line.unit_price_cents for line in lines}
 
 
 def enter_delivery(week, person):
     route, form_id = week.choose([(ORDER, "delivery"), ("plan-proposal-edit-schedule", "answers")])
+    seen = week.board
     form = person.open(week.url(route)).get_element_by_id(form_id, None)
     if form is None or "delivery_on" not in form.fields:
+        needs_delivery = any(task.needs_delivery for task in week.schedule.values())
+        assert not (needs_delivery and _order_stands(week)), "The page has no delivery date"
         return
     yield
     day = week.choose_day(FRIDAY) + timedelta(weeks=week.choose([0, 8, 12]))
     if person.submit(form, {"delivery_on": day}).page is None:
         week.delivery, week.planned_days = day, {}
+    else:
+        assert week.board is not seen, "The date was refused, although nothing has changed"
 
 
 def send_new_dates(week, person):
     url = week.url(week.choose([ORDER, "plan-proposal-send"]))
-    form = _new_dates_form(person, url)
+    seen, form = week.board, _new_dates_form(week, person, url)
     if form is None:
         return
     yield
-    if person.submit(form, {"note": week.new_text()}).page is None:
-        assert _new_dates_form(person, url) is None, "The dates count as unsent"
-        week.look_at_dates()
-        assert week.schedule == week.before.schedule, "Sending the dates moved them"
+    count = NewDates.objects.count()
+    if person.submit(form, {"note": week.new_text()}).page is not None:
+        assert week.board is not seen, "The dates were refused, although nothing has changed"
+        form = _new_dates_form(week, person, url)
+        assert person.submit(form, {}).page is None, "The dates were refused again"
+    if NewDates.objects.count() > count:
+        week.told_schedule = week.schedule
+    else:  # A colleague has sent them, closed the project or changed the design in the meantime.
+        assert week.board is not seen, "The dates were not sent"
+    assert _new_dates_form(week, person, url) is None, "The dates count as unsent"
+    week.look_at_dates()
+    assert week.schedule == week.before.schedule, "Sending the dates moved them"
 
 
-def _new_dates_form(person, url):
-    return person.open(url).get_element_by_id("new-dates", None)
+def _new_dates_form(week, person, url):
+    """Return the form, which the page must have if an open task of the order has moved."""
+    form = person.open(url).get_element_by_id("new-dates", None)
+    if form is None and _order_stands(week):
+        for work, task in week.schedule.items():
+            told = week.told_schedule[work]
+            is_as_told = (task.starts_on, task.ends_on) == (told.starts_on, told.ends_on)
+            assert task.done_on or is_as_told, f"No new dates are offered for {task}, once {told}"
+    return form
+
+
+def _order_stands(week):
+    return week.plan == week.ordered_plan and not week.is_closed
 
 
 def close_project(week, person):
