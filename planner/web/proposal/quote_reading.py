@@ -37,7 +37,7 @@ class QuoteReadingForm(forms.Form):
                 data[name] = "" if index is None else str(index)
         super().__init__(data)
         self.quote = quote
-        self.currency = currency
+        self.proposal_currency = currency
         self.rows: list[QuoteRow] = []
         self.named: QuoteCurrency | None = None
         self.unused_headers: list[str] = []
@@ -91,7 +91,7 @@ class QuoteReadingForm(forms.Form):
         return ANSWERS.get(answer)
 
     def _check_currency(self, columns: Columns) -> None:
-        currency = self.currency
+        currency = self.proposal_currency
         self.named = named = find_currency(self.quote, columns, currency)
         if named.others or (named.hinted and not currency):
             conflict = f"is in {currency}" if currency else "has no currency"
@@ -148,7 +148,7 @@ def _question_about(doubt: Doubt) -> tuple[str, str, str]:
         reason = "The quote has no total that shows what the sender meant."
         rows = f"Is the hidden row {names}" if is_one else f"Are the hidden rows {names}"
         return first, reason, f"{rows} part of the quote?"
-    reason = "" if is_one else "The answer applies to every row that names such a number of pieces."
+    reason = "Your answer applies to every row that names a number of pieces beside its price."
     return first, reason, f"Is the price of {first} for {number(doubt.pieces)} pieces?"
 
 

@@ -93,7 +93,8 @@ def test_currency_in_a_note_or_a_format_is_asked_about(job, quote):
     assert review.questions == ["currency"]
 
     assert review.answer({"currency": "no"}).questions == ["currency"]
-    review.answer({"currency": "yes"}).save()
+    assert "CAD 23,100.00" in review.answer({"currency": "yes"}).lede
+    review.save()
 
 
 @pytest.mark.parametrize(
