@@ -1,24 +1,35 @@
-"""The costs in a distributor's quote are read correctly, or its columns are left to the user."""
+"""The costs in a distributor's quote are read correctly, or the page asks about them."""
 
-import random
-from typing import NamedTuple
+from statistics import fmean
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 
 from planner.importers.quote_columns import find_columns
+from planner.importers.quote_currency import find_currency
+from planner.importers.quote_sheets import quote_in
+from planner.importers.quote_sums import read_rows
 from planner.importers.quotes import Quote
+from planner.web.proposal.quote_source import QuoteSourceForm
+from tests.importers.generated_quotes.printing import generate_quote
+from tests.importers.generated_quotes.reviewing import User
 from tests.support.generated import count_cases
+from tests.support.quotes import cells, workbook
 
 ASKS = None
+BUNDLE = "Item|Qty|Price\nBundle|1|300\nChassis|1|200\nDrive|2|50"
 
 
-def read(rows):
-    """Return the quantity and amount of each row, or ``ASKS`` if the page would ask."""
-    quote = Quote(rows)
+def read(text, answers=None):
+    """Return the quantity and amount of each row that counts, or ``ASKS`` if the page would ask."""
+    quote, answers = Quote(cells(text)), answers or {}
     columns = find_columns(quote)
-    if columns.quantity is None or (columns.unit, columns.total) == (None, None):
+    if columns.quantity is None or not columns.costs:
         return ASKS
-    return [(row.quantity, row.cents) for row in quote.rows(columns)]
+    rows, doubts = read_rows(quote, columns, answers)
+    if any(doubt.key not in answers for doubt in doubts):
+        return ASKS
+    return [(row.quantity, row.cents) for row in rows if not row.is_left_out]
 
 
 @pytest.mark.parametrize(
@@ -45,8 +56,9 @@ def read(rows):
             "Item|Qty|Price\nA|1|\u2013500\nB|1|500,00- \u20ac\nC|1|5 CR",
             [(1, -50_000), (1, -50_000), (1, -500)],
         ),
-        ("Item|Qty|Price\nBundle|1|300\nChassis|1|200\nDrive|2|50", [(1, 30_000)]),
+        (f"{BUNDLE}\nTotal||300", [(1, 30_000), (None, 30_000)]),
         ("Item|Qty|Price|Total|Weight|Total weight\nPDU|4|100|400|2.5|10", [(4, 40_000)]),
+        (BUNDLE, ASKS),
         ("Item|Qty|A|B|C|D\nPDU|4|100|400|2.5|10", ASKS),
         ("Item|Qty|Unit Price|Discount\nPDU|4|600|30%", ASKS),
         ("Item|Qty|Unit Price|Netto\nPDU|4|600|420", ASKS),
@@ -55,7 +67,12 @@ def read(rows):
     ],
 )
 def test_rows_are_read_or_left_to_the_user(text, expected):
-    assert read([line.split("|") for line in text.splitlines()]) == expected
+    assert read(text) == expected
+
+
+def test_answer_decides_whether_the_rows_of_a_bundle_count():
+    assert read(BUNDLE, {"bundle-2": True}) == [(1, 30_000)]
+    assert read(BUNDLE, {"bundle-2": False}) == [(1, 30_000), (1, 20_000), (2, 10_000)]
 
 
 @pytest.mark.parametrize(
@@ -69,95 +86,65 @@ def test_rows_are_read_or_left_to_the_user(text, expected):
     ],
 )
 def test_currency_is_found_wherever_the_quote_names_it(text, currencies):
-    quote = Quote([line.split("|") for line in text.splitlines()])
+    quote = Quote(cells(text))
 
-    assert quote.currencies(find_columns(quote), "EUR") == currencies
-
-
-class Item(NamedTuple):
-    name: str
-    quantity: int
-    cents: int
-    is_component: bool = False
+    assert find_currency(quote, find_columns(quote), "EUR").others == currencies
 
 
-HEADERS = {
-    "name": ["Description", "Bezeichnung", "Product", "Text"],
-    "quantity": ["Qty", "Menge", "Qty Ordered", "Ordered"],
-    "unit": ["Unit price", "Net each", "EP", "Your price", "Rate"],
-    "total": ["Total", "Ext. net", "Gesamtpreis", "GP", "Value"],
-    "number": ["Pos", "Line", "#"],
-    "list": ["List price", "UVP", "Standard", "Price"],
-    "list total": ["Ext. list", "Standard value"],
-    "discount": ["Discount", "Rabatt", "Off"],
-    "tax": ["VAT", "MwSt", "Levy"],
-    "gross": ["Total incl. VAT", "Brutto", "Payable"],
-    "weight": ["Weight", "kg"],
-    "total weight": ["Total weight", "Total kg"],
-}
-
-
-def generate_items(rng):
-    items = []
-    for number in range(rng.randint(1, 8)):
-        quantity = rng.choice([1, 1, 2, 3, 6, 24, 48])
-        parts = [rng.randint(500, 900_000) for _ in range(rng.choice([1, 1, 1, 3]))]
-        items.append(Item(f"Product {'ABCDEFGH'[number]} for the rack", quantity, sum(parts)))
-        if len(parts) > 1:
-            items += [Item("Component of the bundle", quantity, cents, True) for cents in parts]
-    return items
-
-
-def generate_quote(rng, items):
-    """Return the rows of a quote in a random layout. It always has a unit cost and a total."""
-    swapped = str.maketrans(",.", ".,") if rng.random() < 0.5 else {}
-    sign = rng.choice(["{}", "{}", "\u20ac{}", "{} EUR"])
-
-    def money(cents):
-        return sign.format(f"{cents / 100:,.2f}".translate(swapped))
-
-    keys = [*list(HEADERS)[:4], *rng.sample(list(HEADERS)[4:], rng.randint(0, 8))]
-    rng.shuffle(keys)
-    rows = [{key: rng.choice(HEADERS[key]) for key in keys}]
-    for number, item in enumerate(items, 1):
-        total, percent = item.quantity * item.cents, rng.choice([10, 25, 40])
-        listed, weight = round(item.cents * 100 / (100 - percent)), rng.randint(11, 300) / 10
-        cells = {
-            "name": item.name,
-            "quantity": str(item.quantity),
-            "unit": money(item.cents),
-            "total": money(total),
-            "number": str(number),
-            "list": money(listed),
-            "list total": money(listed * item.quantity),
-            "discount": f"{percent}%",
-            "tax": money(round(total * 0.19)),
-            "gross": money(round(total * 1.19)),
-            "weight": f"{weight:.1f}".translate(swapped),
-            "total weight": f"{weight * item.quantity:.1f}".translate(swapped),
-        }
-        rows.append(cells)
-        if rng.random() < 0.2:
-            rows.append({"name": "Rails, included", "quantity": "2"})
-    net = sum(item.quantity * item.cents for item in items if not item.is_component)
-    for name, factor in rng.choice([(), (("Subtotal", 1), ("VAT 19%", 0.19), ("Total", 1.19))]):
-        rows.append({"name": name, "total": money(round(net * factor))})
-    return [[row.get(key, "") for key in keys] for row in rows]
+def review(generated, quote, seed):
+    """Check the result after truthful answers, and return the questions that the page asked."""
+    outcome = User(generated).review(quote)
+    description = f"Seed {seed}, after {outcome.questions}. {generated}"
+    assert outcome.is_refused == generated.is_foreign, description
+    assert generated.hints_at_other_currency or "currency" not in outcome.questions, description
+    if not generated.is_foreign:
+        assert not outcome.form.errors, description
+        assert outcome.costs == generated.contents.costs, description
+    return outcome.questions
 
 
 def test_generated_quotes_are_read_correctly_or_asked_about():
-    count = count_cases(3000)
-    asked = 0
-    for seed in range(count):
-        rng = random.Random(seed)  # noqa: S311
-        items = generate_items(rng)
+    questions_of_all, questions_of_complete = [], []
+    for seed in range(count_cases(1500, sample=150)):
+        generated = generate_quote(seed)
 
-        rows = read(generate_quote(rng, items))
+        questions = review(generated, quote_in(generated.sheets), seed)
 
-        if rows is ASKS:
-            asked += 1
+        questions_of_all.append(questions)
+        if generated.is_complete:
+            questions_of_complete.append(questions)
+    assert fmean(map(bool, questions_of_all)) < 0.65
+    assert fmean(map(len, questions_of_all)) < 1.2
+    assert fmean(map(bool, questions_of_complete)) < 0.4
+
+
+def upload(generated):
+    """Return the quote that the page reads from an .xlsx file with the generated sheets."""
+    data = workbook(
+        {sheet.name: sheet.rows for sheet in generated.sheets},
+        hidden_sheets=[sheet.name for sheet in generated.sheets if sheet.is_hidden],
+        hidden_rows=[index for index, row in enumerate(generated.rows) if row.is_hidden],
+        money_format=generated.cell_format,
+    )
+    source = QuoteSourceForm({}, {"file": SimpleUploadedFile("quote.xlsx", data)})
+    assert source.is_valid(), source.errors
+    return source.quote
+
+
+@pytest.mark.parametrize(
+    "traits",
+    [{"hidden rows"}, {"other sheets"}, {"currency in format", "foreign"}],
+    ids=["hidden rows", "other sheets", "foreign format"],
+)
+def test_generated_workbooks_are_read_like_their_sheets(traits):
+    remaining, seed = count_cases(4), 0
+    while remaining:
+        seed += 1
+        generated = generate_quote(seed)
+        if not traits <= generated.traits:
             continue
-        sold = [item for item in items if not item.is_component]
-        expected = [(item.quantity, item.quantity * item.cents) for item in sold]
-        assert [row for row in rows if row[0]] == expected, seed
-    assert asked < count / 3
+        remaining -= 1
+
+        questions = review(generated, upload(generated), seed)
+
+        assert questions == review(generated, quote_in(generated.sheets), seed)

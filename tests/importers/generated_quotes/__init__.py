@@ -1,0 +1,1 @@
+"""Generates distributors' quotes whose true costs are known, and reviews them as a user would."""
