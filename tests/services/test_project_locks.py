@@ -11,6 +11,7 @@ from django.db import connection, transaction
 
 from planner.models import Plan as PlanRow, Project
 from planner.offers.cost_edits import CostEdit
+from planner.rules import TeamPolicy
 from planner.services.approval import request_review
 from planner.services.company import adopt_company_name
 from planner.services.offers.options import add_option
@@ -18,6 +19,7 @@ from planner.services.offers.storing import current_offer, read_offer, save_offe
 from planner.services.plans.saving import save_plan
 from planner.services.projects.history import compute_statuses
 from planner.services.sharing import create_link, revoke_link
+from planner.services.team_policy import policy_digest, save_policy
 from planner.services.teams.country import adopt_country
 from planner.services.teams.members import change_role
 from planner.web.proposal.cost_sheets import save_offer_and_costs
@@ -77,6 +79,11 @@ def save_company_name(row, by):
     adopt_company_name(team=row.team, name="Fabrikam IT", by=by)
 
 
+def save_team_policy(row, by):
+    policy = TeamPolicy(vcpus_per_core_limit=4)
+    save_policy(team=row.team, policy=policy, seen=policy_digest(row.team), by=by)
+
+
 def wait_until_blocked():
     with connection.cursor() as cursor:
         for _ in range(200):
@@ -90,7 +97,7 @@ def wait_until_blocked():
 
 
 @pytest.mark.parametrize(
-    "save", [save_prices, save_prices_and_costs, save_country, save_company_name]
+    "save", [save_prices, save_prices_and_costs, save_country, save_company_name, save_team_policy]
 )
 def test_saving_prices_waits_for_a_colleague_who_adds_an_option(team, alice, bob, save):
     row = a_project(team, alice)["A"]
