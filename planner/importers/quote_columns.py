@@ -50,10 +50,13 @@ def _find_amounts(quote: Quote) -> Columns:
     readings = _readings(quote, counts or numeric, amounts)
     if not readings:
         return Columns(name, _only(counts), *_costs_by_header(quote, amounts))
-    # A quantity and a unit cost can swap places. The quantity is the smaller one.
-    best = max(
-        readings, key=lambda reading: (reading.rows, -reading.quantity, reading.columns.total)
-    )
+
+    def rank(reading: Reading) -> tuple[int, float, bool, int]:
+        # A quantity and a unit cost can swap places. The quantity is the smaller one.
+        total_column = reading.columns.costs[-1]
+        return reading.rows, -reading.quantity, says(quote, total_column, TOTAL), total_column
+
+    best = max(readings, key=rank)
     rivals = [reading for reading in readings if reading.rows == best.rows]
     if any(reading.total != best.total for reading in rivals):
         return Columns(name, best.columns.quantity)

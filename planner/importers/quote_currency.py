@@ -1,23 +1,25 @@
 """Finds the currencies that a quote names, whether in codes, signs or words."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from planner.core.money import CURRENCIES, CURRENCY, LETTER_SIGNS, currency_in
-from planner.importers.quotes import Columns, Quote
+from planner.importers.quotes import Columns, Quote, QuoteRow
 
 # A plain dollar or crown becomes its sign, which stands for whichever one the proposal has.
 NAMES = {
-    "USD": r"(?:U\.?S\.?|United States|American)[ -]?(?:dollars?|\$)|dollars? (?:US|am.ricains?)",
-    "CAD": r"Canadian dollars?|dollars? canadiens?|CDN ?\$?",
+    "USD": r"(?:U\.?S\.?|United States|American)[ -]?(?:dollars?|funds|\$)"
+    r"|dollars? (?:US|am[e\u00e9]ricains?)",
+    "CAD": r"Canadian (?:dollars?|funds)|dollars? canadiens?|CDN ?\$?",
     "AUD": r"Australian dollars?",
     "NZD": r"(?:New Zealand|NZ) dollars?",
     "SGD": r"Singapore dollars?",
     "HKD": r"Hong Kong dollars?",
     "$": r"dollars?",
     "EUR": r"(?<=\b[ie]n )euros?|euros?(?![ -](?!pri)\w)",  # but not a "Euro plug"
-    "GBP": r"(?:pounds? )?sterling(?! \w)|(?:British|UK|GB) pounds?|(?<=\bin )pounds?|^\W*pounds?$",
+    "GBP": r"(?:pounds? |(?<=\bin ))sterling|sterling(?! \w)|(?:British |UK |GB |(?<=\bin ))pounds?"
+    r"|^\W*pounds?$",
     "CHF": r"Swiss francs?|(?:Schweizer )?Franken|francs? suisses?",
     "DKK": r"Danish kron\w+|danske kroner",
     "NOK": r"Norwegian kron\w+|norske kroner",
@@ -64,9 +66,11 @@ class QuoteCurrency(NamedTuple):
     is_named: bool
 
 
-def find_currency(quote: Quote, columns: Columns, expected: str) -> QuoteCurrency:
+def find_currency(
+    quote: Quote, columns: Columns, rows: Sequence[QuoteRow], expected: str
+) -> QuoteCurrency:
     stated = [*_labels(quote), *_cost_texts(quote, columns)]
-    totals = [row.name for row in quote.rows(columns) if row.is_total and not row.is_hidden]
+    totals = [row.name for row in rows if row.is_total and not row.is_hidden]
     hints = list(_notes(quote, columns))
     hints += [text for column, text in quote.sheet.format_texts if column in columns.costs]
 

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from planner.importers.quote_headers import (
     NET,
     NO_COST,
+    PRICE,
     TOTAL,
     is_discount,
     is_money,
@@ -46,6 +47,7 @@ class _Comparison:
     def __init__(self, quote: Quote, columns: Columns) -> None:
         self.quote = quote
         items = [row for row in quote.rows(columns) if row.quantity and row.cents > 0]
+        items = [row for row in items if row.has_unit_cost] or items  # but no total among them
         self.quantities = {row.index: row.quantity or 1 for row in items}
         self.used = {row.index: row.cents / 100 for row in items}
         self.is_headed_net = any(says(quote, column, NET) for column in columns.costs)
@@ -104,15 +106,22 @@ class _Comparison:
         )
 
     def claims_net(self, column: int) -> bool:
-        is_headed = says(self.quote, column, NET) and not self.is_headed_net
-        return is_headed and self._is_lower(self.as_totals(column)) and not self._repeats(column)
+        """Return whether a column is headed as net or as another price, and is lower."""
+        if self.is_headed_net or self._repeats(column):
+            return False
+        if says(self.quote, column, NET):
+            return self._is_lower(self.as_totals(column))
+        return says(self.quote, column, PRICE) and self._is_lower(self._as_headed(column))
+
+    def _as_headed(self, column: int) -> Amounts:
+        is_total = says(self.quote, column, TOTAL)
+        return self.as_totals(column) if is_total else self.as_unit_costs(column)
 
     def may_be_net(self, column: int) -> bool:
         """Return whether a column holds lower amounts. A higher unit cost is a list price."""
         if self.claims_net(column) or self.is_discounted(self.used, self.as_totals(column)):
             return True
-        is_total = says(self.quote, column, TOTAL)
-        amounts = self.as_totals(column) if is_total else self.as_unit_costs(column)
+        amounts = self._as_headed(column)
         return (
             is_money(self.quote, column) and self._is_lower(amounts) and not self._repeats(column)
         )

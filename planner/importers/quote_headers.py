@@ -11,17 +11,16 @@ def _words(pattern: str) -> re.Pattern[str]:
 
 
 NAME = _words(r"descr|bezeichnung|beschreibung|d[e\u00e9]signation|omschrijving")
-PRICE = _words(r"pri[cxjs]|preis|cost|each|\bnet|\bek\b")
+PRICE = _words(r"pri[cxjs]|preis|cena|cost|each|\bnet|\bek\b")
 TOTAL = _words(r"totaa?l|\bext|gesamt|amount|montant|summe|betrag")
-DISCOUNT = _words(r"disc(?!ounted)|rabatt|remise|korting|saving")
+DISCOUNT = _words(r"disc(?!ounted)|rabat|remise|korting|saving")
 TAX = _words(r"\b(?:vat|gst|tax|tva|mwst|ust|btw|ttc|brutto|gross)\b")
 WITHOUT = _words(r"\b(?:ex|ex[ck]l\w*|before|ohne|zzgl|hors)\b")
 AFTER = _words(r"\b(?:after|nach|apr[e\u00e8]s)\b")
-NET = _words(
-    r"\bnet|\bafter\b|discounted|special|dealer|reseller|\bek\b|\byour pri|\bcost\b(?! cent)"
-)
+NET = _words(r"\bnet|\bafter\b|discounted|special|dealer|reseller|\bek\b|\b(?:your|ihr|buy) pr")
 NO_COST = _words(
     r"list|msrp|rrp|uvp|catalog|retail|public|\bsell|sales|margin|\bin[ck]l?\b|weight|gewicht|poids"
+    r"|\bkg\b|\blbs?\b"
 )
 HAS_CENTS = re.compile(r"[.,]\d\d\b")
 

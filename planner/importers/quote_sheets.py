@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from planner.importers.quote_columns import find_columns
 from planner.importers.quote_headers import is_money
-from planner.importers.quotes import MAX_COLUMNS, MAX_ROWS, Quote, SheetDetails
+from planner.importers.quotes import MAX_COLUMNS, MAX_ROWS, Columns, Quote, SheetDetails
 from planner.importers.vms.workbook import Sheet
 
 Cells = list[list[str]]
@@ -19,7 +19,8 @@ def quote_in(sheets: Sequence[Sheet]) -> Quote:
     visible = [_without_empty_rows(sheet) for sheet in sheets if not sheet.is_hidden]
     visible.sort(key=lambda sheet: len(sheet[0]), reverse=True)
     priced = [(cells, details) for cells, details in visible if _has_prices(cells)]
-    candidates = priced or visible or [([], SheetDetails())]
+    candidates = priced or [(cells, details) for cells, details in visible if _start_of(cells)]
+    candidates = candidates or visible or [([], SheetDetails())]
     cells, details = min(candidates, key=lambda sheet: len(sheet[0]) > MAX_ROWS)
     others = tuple(other.name for _, other in priced if other is not details)
     return Quote(cells, replace(details, other_sheets=others))
@@ -39,14 +40,18 @@ def _without_empty_rows(sheet: Sheet) -> tuple[Cells, SheetDetails]:
     return cells, SheetDetails(sheet.name, (), frozenset(hidden_rows), format_texts)
 
 
-def _has_prices(cells: Cells) -> bool:
-    """Return whether the first rows of a sheet have quantities and amounts of money."""
+def _start_of(cells: Cells) -> Quote | None:
+    """Return the first rows of a sheet as a quote, or None if none of them has two numbers."""
     try:
-        quote = Quote([row[:MAX_COLUMNS] for row in cells[:MAX_ROWS]])
-    except ValueError:  # No row has two numbers.
-        return False
-    columns = find_columns(quote)
-    if columns.quantity is None:
+        return Quote([row[:MAX_COLUMNS] for row in cells[:MAX_ROWS]])
+    except ValueError:
+        return None
+
+
+def _has_prices(cells: Cells) -> bool:
+    quote = _start_of(cells)
+    columns = find_columns(quote) if quote else Columns()
+    if quote is None or columns.quantity is None:
         return False
     others = (column for column in range(quote.width) if column != columns.quantity)
     return bool(columns.costs) or any(is_money(quote, column) for column in others)

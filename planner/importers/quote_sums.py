@@ -19,15 +19,16 @@ MAX_SEPARATE_DOUBTS = 8  # With more before one total, those of a kind stand or 
 class Doubt(NamedTuple):
     """A question about ``rows``, which the user answers with yes or no.
 
-    It is whether they are a total, whether they are components of the ``bundle``, whether they
-    count although they are hidden, or whether their prices are for several ``pieces``. If a total
-    ``is_likely``, only the quote's other totals can overrule that.
+    It is whether they are a total of ``total_cents``, whether they are components of the
+    ``bundle``, whether they count although they are hidden, or whether their prices are for several
+    ``pieces``. If a total ``is_likely``, only the quote's other totals can overrule that.
     """
 
     kind: Kind
     rows: Sequence[QuoteRow]
     bundle: QuoteRow | None = None
     pieces: int = 1
+    total_cents: int = 0
     is_likely: bool = False
 
     @property
@@ -48,12 +49,16 @@ def read_rows(
     doubts += _find_bundles(rows, _indexes(doubts))
     doubts += _find_hidden(rows, _indexes(doubts))
     proven = _prove(rows, doubts)
-    for doubt in sorted(doubts, key=lambda doubt: doubt.rows[0].index):
+    while doubts:
+        doubts.sort(key=lambda doubt: doubt.rows[0].index)
+        doubt = doubts.pop(0)
         is_left_out = proven.get(doubt.key, True)
         if doubt.key not in proven and not doubt.is_likely:
             questions.append(doubt)
             if doubt.key in answers:
                 is_left_out = answers[doubt.key] != (doubt.kind == "hidden")
+            if doubt.kind == "bundle" and not is_left_out:
+                doubts += _find_hidden(doubt.rows, ())
         if is_left_out:
             _leave_out(doubt)
     _mark_sections(rows)
@@ -94,59 +99,69 @@ def _find_totals(rows: Sequence[QuoteRow]) -> list[Doubt]:
     """Mark the totals that have no quantity, and return those that look like an item."""
     hidden = {row.index for row in rows if row.is_hidden}
     charges = {row.index for row in rows if not row.quantity}
-    optional = [group for group in (hidden, charges, _indexes(_find_bundles(rows, ()))) if group]
-    omissions = [set().union(*groups) for groups in _subsets(optional)]
+    components = _indexes(_find_bundles(rows, ()))
     has_unit_costs = any(row.has_unit_cost for row in rows)
-    doubts = []
-    above: list[QuoteRow] = []  # without the totals
-    section: list[QuoteRow] = []
+    doubts: list[Doubt] = []
+    above: list[QuoteRow] = []  # without the rows that are certainly totals
+    section_start: int | None = None  # the index of its first item
     for row in rows:
-        lacks_unit_cost = has_unit_costs and not row.has_unit_cost
-        summed = _summed_items(row, above, omissions, ends_anywhere=lacks_unit_cost)
-        is_certain = (len(summed) > 1 and (lacks_unit_cost or not row.quantity)) or (
-            row.has_total_word and bool(lacks_unit_cost or (summed and not row.has_unit_cost))
-        )
-        if row.quantity and (is_certain or _may_be_total(row, summed, section)):
-            doubts.append(Doubt("total", [row], is_likely=is_certain))
-        if row.is_total or is_certain:
-            row.is_total = not row.quantity
-            section = []
-        else:
+        suspects = _indexes([doubt for doubt in doubts if not doubt.is_likely])
+        runs = _Runs(above, [hidden, charges, components, suspects], section_start)
+        doubt = _as_total(row, runs, has_unit_costs=has_unit_costs)
+        is_total = row.is_total or bool(doubt and doubt.is_likely)
+        if not row.quantity:
+            row.is_total = is_total
+        elif doubt:
+            doubts.append(doubt)
+        if not is_total:
             above.append(row)
-            section += [row] if row.quantity and not row.is_hidden else []
+        if is_total or (doubt and row.quantity):
+            section_start = None
+        elif row.quantity and not row.is_hidden and section_start is None:
+            section_start = row.index
     return doubts
 
 
-def _may_be_total(row: QuoteRow, summed: Sequence[QuoteRow], section: Sequence[QuoteRow]) -> bool:
-    """Round prices add up by chance, so a row with a unit cost must sum its whole section."""
-    if not (summed and section and summed[0].index <= section[0].index):
-        return len(summed) > 1 and not row.has_unit_cost
-    quantities = (1, sum(item.quantity or 0 for item in summed))
-    return not row.has_unit_cost or (len(summed) > 1 and row.quantity in quantities)
+class _Runs(NamedTuple):
+    """The rows ``above`` one that may be their total, which may skip any ``optional`` group."""
+
+    above: Sequence[QuoteRow]
+    optional: Sequence[Collection[int]]
+    section_start: int | None
+
+    def making(self, cents: int, *, ends_anywhere: bool = False) -> list[QuoteRow]:
+        """Return the items of the longest run that makes an amount, usually the last ones."""
+        longest: list[QuoteRow] = []
+        for skipped in _subsets(list(filter(None, self.optional))) if cents > 0 else ():
+            kept = [row for row in self.above if not any(row.index in group for group in skipped)]
+            sums = list(accumulate((row.cents for row in kept), initial=0))
+            start_by_sum = dict(zip(reversed(sums), range(len(kept), -1, -1), strict=True))
+            for end in range(len(kept) + 1) if ends_anywhere else (len(kept),):
+                start = start_by_sum.get(sums[end] - cents, end)
+                longest = max(longest, [row for row in kept[start:end] if row.quantity], key=len)
+        return longest
+
+    def fill_section(self, items: Sequence[QuoteRow]) -> bool:
+        return bool(items) and (self.section_start is None or items[0].index <= self.section_start)
 
 
-def _summed_items(
-    row: QuoteRow,
-    above: Sequence[QuoteRow],
-    omissions: Sequence[Collection[int]],
-    *,
-    ends_anywhere: bool,
-) -> list[QuoteRow]:
-    """Return the items of the longest run ``above`` that makes a row's amount.
-
-    The run may skip the rows in one of the ``omissions``, and ends at the row unless it
-    ``ends_anywhere``.
-    """
-    longest: list[QuoteRow] = []
-    for omitted in omissions if row.cents > 0 else ():
-        kept = [other for other in above if other.index not in omitted]
-        sums = list(accumulate((other.cents for other in kept), initial=0))
-        start_by_sum = dict(zip(reversed(sums), range(len(kept), -1, -1), strict=True))
-        for end in range(len(kept) + 1) if ends_anywhere else (len(kept),):
-            start = start_by_sum.get(sums[end] - row.cents, end)
-            items = [other for other in kept[start:end] if other.quantity]
-            longest = max(longest, items, key=len)
-    return longest
+def _as_total(row: QuoteRow, runs: _Runs, *, has_unit_costs: bool) -> Doubt | None:
+    """Return the doubt whether a row is a total, or None if nothing suggests that."""
+    if row.unit_cents is not None:  # Round prices add up by chance, so it must sum its section.
+        for cents in dict.fromkeys((row.cents, row.unit_cents)):
+            summed = runs.making(cents)
+            quantities = (1, sum(item.quantity or 0 for item in summed))
+            is_sum = len(summed) > 1 or cents != row.cents
+            if is_sum and runs.fill_section(summed) and row.quantity in quantities:
+                return Doubt("total", [row], total_cents=cents, is_likely=row.has_total_word)
+        return None
+    summed = runs.making(row.cents, ends_anywhere=has_unit_costs)
+    is_sum = len(summed) > 1
+    is_likely = is_sum and (has_unit_costs or not row.quantity)
+    is_likely = is_likely or (row.has_total_word and bool(summed))
+    if is_likely or is_sum or row.has_total_word or runs.fill_section(summed):
+        return Doubt("total", [row], total_cents=row.cents, is_likely=is_likely)
+    return None
 
 
 def _find_bundles(rows: Sequence[QuoteRow], totals: Collection[int]) -> list[Doubt]:
@@ -177,15 +192,16 @@ def _find_hidden(rows: Sequence[QuoteRow], doubted: Collection[int]) -> list[Dou
 
 def _prove(rows: Sequence[QuoteRow], doubts: Sequence[Doubt]) -> dict[str, bool]:
     """Return for each doubt that one of the totals decides whether its rows are left out."""
-    likely_totals = _indexes([doubt for doubt in doubts if doubt.is_likely])
+    likely_totals = {doubt.rows[0].index: doubt.total_cents for doubt in doubts if doubt.is_likely}
     proven: dict[str, bool] = {}
     section_start, is_section_over = 0, False
     for position, row in enumerate(rows):
         if row.quantity and row.index not in likely_totals:
             section_start, is_section_over = position if is_section_over else section_start, False
         elif position and not row.is_hidden:
+            cents = likely_totals.get(row.index, row.cents)
             for start in (section_start, 0):
-                proven |= _explain(row.cents, rows[start:position], doubts, proven)
+                proven |= _explain(cents, rows[start:position], doubts, proven)
             is_section_over = is_section_over or not row.is_charge
     return proven
 
@@ -216,7 +232,8 @@ def _explain(
 def _leave_out(doubt: Doubt) -> None:
     for row in doubt.rows:
         if doubt.kind == "total":
-            row.quantity, row.is_total, row.is_consistent = None, True, True
+            row.quantity, row.cents = None, doubt.total_cents
+            row.is_total = row.is_consistent = True
         else:
             row.is_left_out = True
     if doubt.bundle:

@@ -59,9 +59,9 @@ class QuoteReadingForm(forms.Form):
             self.add_error("column-unit", text)
         if self.errors:
             return False
-        self._check_currency(columns)
         answers = {key: ANSWERS[text] for key, text in self.data.items() if text in ANSWERS}
         self.rows, doubts = read_rows(self.quote, columns, answers)
+        self._check_currency(columns)
         for doubt in doubts:
             if self._ask(doubt.key, *_question_about(doubt)) is None:
                 self.has_open_doubt = True
@@ -92,7 +92,7 @@ class QuoteReadingForm(forms.Form):
 
     def _check_currency(self, columns: Columns) -> None:
         currency = self.proposal_currency
-        self.named = named = find_currency(self.quote, columns, currency)
+        self.named = named = find_currency(self.quote, columns, self.rows, currency)
         if named.others or (named.hinted and not currency):
             conflict = f"is in {currency}" if currency else "has no currency"
             codes = and_list(sorted(named.others or named.hinted))
@@ -143,7 +143,11 @@ def _question_about(doubt: Doubt) -> tuple[str, str, str]:
         reason = "They add up to its amount, and no total shows whether they count on their own."
         return first, reason, f"Are {names} included in “{doubt.bundle.name}”?"
     if doubt.kind == "total":
-        return first, "Its amount is the sum of the rows above it.", f"Is {first} a total?"
+        return (
+            first,
+            "Its label or its amount suggests one, and it would otherwise count as an item.",
+            f"Is {first} a total?",
+        )
     if doubt.kind == "hidden":
         reason = "The quote has no total that shows what the sender meant."
         rows = f"Is the hidden row {names}" if is_one else f"Are the hidden rows {names}"

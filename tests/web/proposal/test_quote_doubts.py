@@ -133,6 +133,26 @@ def test_total_that_only_its_amount_suggests_is_asked_about(job, answer, cost):
     assert (review.questions, review.costs) == ([], [cost])
 
 
+@pytest.mark.parametrize(
+    ("quote", "answers"),
+    [
+        ("Item|Qty|Price\nServer|3|7700\nGrand total|3|23100", {}),
+        ("Item|Qty|Price\nServer|3|7100\nDisk|6|300\nAmount due|9|23100", {"total-3": "yes"}),
+        ("Item|Qty|Amount\nServer|3|21300\nTotal Care, 5 years|3|1800\nGrand total||23100", {}),
+        ("Item|Ordered|MSRP|Ext. list|Net|Ext. net\nServers\nServer|3|9000|27000|7700|23100", {}),
+        (
+            "Item|Qty|Cost|Total|Disc|Net\nServer|3|11000|33000|30%|23100\nSum|3||33000||23100",
+            {"total-2": "yes"},
+        ),
+    ],
+)
+def test_untidy_quote_gives_its_cost(job, quote, answers):
+    review = job.for_server(quote)
+    assert review.questions == list(answers)
+
+    assert review.answer(answers).costs == [SERVER_COST]
+
+
 def test_visible_sheet_with_prices_is_read_and_named(job):
     sheets = {
         "Terms": [["Terms", "apply"]] * 20,
