@@ -112,6 +112,16 @@ def test_corrections_for_partly_done_work_reach_the_next_change(web, team, alice
     assert memory_before(post(web, "plan-changes", later, OWN_DESIGN)) == {256, 512}
 
 
+def test_work_that_goes_live_after_it_was_called_off_reaches_the_next_change(web, team, alice):
+    option = closed_upgrade(team, alice)
+    submit(open_page(web, "plan-change", option.running_plan), "The work was called off")
+
+    set_closed(row=option, is_closed=False, by=alice)
+    go_live(web, option)
+
+    assert memory_before(post(web, "plan-change", option.running_plan, OWN_DESIGN)) == {512}
+
+
 @pytest.mark.parametrize("route", ["plan-change", "plan-changes"])
 def test_closed_project_without_work_needs_no_answer(web, team, alice, route):
     option = closed_upgrade(team, alice, steps=0)
