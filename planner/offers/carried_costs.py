@@ -37,7 +37,13 @@ def with_carried_costs(costs: Costs, saved: Offer, plans: Mapping[str, Plan]) ->
 def _gave_its_price(earlier: Price | None, source: Price) -> bool:
     """Return whether ``source`` is the line ``earlier``, or was saved with that line's price.
 
-    A model that replaced another has no such price, and so gets no cost.
+    A model that replaced another was priced anew, and so gets no cost.
     """
-    cents = earlier.unit_price_cents if earlier else None
-    return earlier is source or (cents is not None and cents == source.unit_price_cents)
+    if earlier is source:
+        return True
+    if earlier is None or earlier.unit_price_cents is None:
+        return False
+    return (earlier.unit_price_cents, earlier.priced_on) == (
+        source.unit_price_cents,
+        source.priced_on,
+    )

@@ -9,6 +9,7 @@ from dataclasses import replace
 from itertools import combinations, product
 from typing import TypeVar
 
+from planner.core.grouping import by_key
 from planner.core.host_ports import ports
 from planner.core.plan import Plan
 from planner.offers.clusters import clusters_of
@@ -94,17 +95,17 @@ def _variants(plan: Plan, item: Hardware) -> Iterator[Piece]:
 
 def _adapter_variants(node: Node) -> Iterator[tuple[str, ...]]:
     """Yield a server's adapters as they are, and then with the models of ever fewer cards."""
-    cards = list(dict.fromkeys(_card(port) for port in ports(node) if port.model))
-    counts = range(len(cards) + 1) if len(cards) <= MAX_COMBINED_CARDS else (0, 1, len(cards))
+    named = [port for port in ports(node) if port.model]
+    groups = list(by_key(((port.card, port.model), port) for port in named).values())
+    if len(groups) > MAX_COMBINED_CARDS:
+        groups = list(by_key((port.model, port) for port in named).values())
+    counts = range(len(groups) + 1) if len(groups) <= MAX_COMBINED_CARDS else (0, 1, len(groups))
     for count in counts:
-        for unnamed in combinations(cards, count):
+        for chosen in combinations(groups, count):
+            unnamed = [port for group in chosen for port in group]
             nics, hbas = _without_models(node.nics, unnamed), _without_models(node.hbas, unnamed)
             yield server_piece(replace(node, nics=nics, hbas=hbas)).inside
 
 
-def _card(port: Nic | Hba) -> tuple[str | None, str | None]:
-    return port.card, port.model
-
-
-def _without_models(adapters: tuple[Port, ...], cards: Container[object]) -> tuple[Port, ...]:
-    return tuple(replace(port, model=None) if _card(port) in cards else port for port in adapters)
+def _without_models(adapters: tuple[Port, ...], unnamed: Container[object]) -> tuple[Port, ...]:
+    return tuple(replace(port, model=None) if port in unnamed else port for port in adapters)

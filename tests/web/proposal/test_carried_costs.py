@@ -1,15 +1,18 @@
 """A cost stays with its line when a model is filled in, and when the price list changes."""
 
 from dataclasses import replace
+from datetime import timedelta
 from random import Random
 
 import pytest
 from django.urls import reverse
+from django.utils import timezone
 
 from clusterwright import quick_start
 from planner.models.costs import CostSheet
 from planner.offers.margin import markup_key
 from planner.services.offers.storing import current_offer, save_offer
+from tests.services.test_dates_with_progress import on
 from tests.support.details import ANSWERS, MODELS, enter, option_b, single
 from tests.support.generated import count_cases
 from tests.support.pages import form_data, texts
@@ -117,6 +120,20 @@ def test_cost_that_an_earlier_version_lost_comes_back(team, alice, sign_in):
     assert prices.lines()[0] == (800_000, "9,600")
 
 
+def test_another_model_gets_no_cost_from_a_price_that_is_typed_again(team, alice, sign_in):
+    row = single(team, alice, quick_start(ANSWERS))
+    prices = Prices(sign_in(alice), row)
+    prices.save(**{prices.server_key: "8,000", "markup-hardware": "20"})
+    enter(row, alice, "nodes/*/model", "Fabrikam R2")
+    prices.store_lines()
+    enter(row, alice, "nodes/*/model", "Fabrikam R3")
+
+    with on(timezone.localdate() + timedelta(1)):
+        prices.web = sign_in(alice)
+        prices.save(**{names(form_data(prices.page))[0][1]: "9,600"})
+        assert prices.lines()[0] == (None, "9,600")
+
+
 def price_as_version_1_7(row, by, cents):
     """Store a server's price and the markup, but not the listed cost."""
     stored, offer = current_offer(row), offer_of(row)
@@ -154,6 +171,14 @@ def test_listed_cost_is_kept_only_if_it_gives_the_price(
     assert bool(texts(page, "//*[@id='below-cost']//li")) == is_below_cost
     editor.post(proposal_url, sent | {"markup-hardware": "15"})
     assert offer_of(row).prices[0].unit_price_cents == price_after
+
+
+def test_unreadable_offer_does_not_stop_the_price_list(editor, row, alice):  # noqa: F811
+    list_cost(row, alice, 820_000)
+    row.project.offers.update(document="{")
+    url = reverse("team-prices", args=[row.team.pk])
+
+    assert editor.post(url, form_data(editor.get(url))).status_code == 302
 
 
 def test_price_that_equals_its_cost_gets_no_warning(editor, row, alice, proposal_url):  # noqa: F811
