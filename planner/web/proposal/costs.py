@@ -24,6 +24,7 @@ from planner.services.moves import stored_move
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.accepted import accepted_order
 from planner.services.offers.agreed_start import with_agreed_start
+from planner.services.offers.finished_tasks import option_progress
 from planner.services.offers.migration import costs_in, running_costs
 from planner.services.offers.options import plan_for_offer, plans_of_options
 from planner.services.offers.storing import current_offer, read_offer
@@ -96,7 +97,7 @@ class Comparison:
         plans = {self.offer.best: overview.plan} | plans
         agreed_dates = published_task_dates(self.offer) if self.order else None
         dates = agreed_dates or earliest_dates(self.offer, plans, timezone.localdate())
-        work = option_work(plans[self.offer.best], dates)
+        work = option_work(plans[self.offer.best], dates, option_progress(opened.option))
         costs = costs_in(opened.row, overview, self.offer.currency, work)
         self.form = CostForm(cost_input(request), overview, costs)
         self.vmware_cores = overview.vmware_cores

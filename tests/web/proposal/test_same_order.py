@@ -15,11 +15,12 @@ from planner.services.plans.today import create_project
 from planner.services.projects.design_changes import changed_designs
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_dates import SATURDAYS, migration
-from tests.second_week.projects import replacement
+from tests.second_week.projects import from_vmware, memory_upgrade, replacement
 from tests.services.test_dates_with_progress import on
 from tests.support.details import ANSWERS, DETAILS, enter, option_b, second_cluster, single
 from tests.support.generated import count_cases
 from tests.support.orders import WEEK, Order
+from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
 from tests.web.proposal.test_new_dates import tasks
 from tests.web.proposal.test_proposal import offer_of
@@ -87,6 +88,22 @@ def test_another_model_or_a_longer_outage_needs_a_new_order(team, alice):
         assert order_stands(order) == stands
 
 
+@pytest.mark.parametrize(
+    ("path", "value"),
+    [
+        ("migration/method", "wac"),
+        ("migration/rollback_days", 1),
+        ("nodes/*/windows_server", "2022"),
+    ],
+)
+def test_another_method_rollback_period_or_version_differs_from_the_order(team, alice, path, value):
+    order = Order(single(team, alice, from_vmware()), alice).accept()
+
+    enter(order.row, alice, path, value)
+
+    assert differences(order.version, alice)
+
+
 @pytest.mark.parametrize("are_cables_sold", [True, False])
 def test_more_cables_need_a_new_order_only_if_cables_were_sold(team, alice, are_cables_sold):
     plan = quick_start(ANSWERS)
@@ -117,9 +134,44 @@ def test_new_version_has_the_dates_that_were_sent(team, alice, job):
 
         assert order.version.number == 2
         assert revised.outage_days == sent.outage_days
-        assert "has passed. Mark it as done" in warned
+        assert "has passed. Mark finished work" in warned
         assert differences(order.version, alice) == ()
         assert order.accept().moves == {}
+
+
+@pytest.mark.parametrize(("day", "is_warned"), [("2027-02-08", False), ("2027-04-12", True)])
+def test_revision_warns_of_passed_work_that_stops_no_vm(team, alice, day, is_warned):
+    order = Order(create_project(team=team, plan=memory_upgrade(), by=alice), alice).accept()
+
+    with on(day):
+        order.revise(discount_percent=2)
+        remarks = order.get("plan-proposal-send").context["schedule_remarks"]
+
+    assert any("has passed" in remark for remark in remarks) == is_warned
+
+
+def test_revision_counts_the_vmware_renewal_that_late_work_needs(team, alice):
+    order = Order(single(team, alice, from_vmware()), alice)
+    web, url = order.web, order.url("plan-proposal-costs")
+    web.post(
+        url,
+        form_data(web.get(url)) | {"vmware_total": "41,000", "leave-out": "backup support power"},
+    )
+    *build, last = (task for task in tasks(order) if task.kind != "move_vms")
+    enter(order.row, alice, "migration/vmware_ends_on", str(last.ends_on + WEEK))
+
+    def vmware_cents():
+        costs = offer_json.loads(order.version.document).migration.costs
+        return [cost.amounts_cents for cost in costs if "VMware" in cost.item]
+
+    order.accept()
+    on_time = vmware_cents()
+    with on(build[-1].ends_on + 16 * WEEK):
+        order.finish(*(task.key for task in build))
+        order.revise(discount_percent=2)
+        order.publish()
+
+    assert vmware_cents() > on_time
 
 
 def test_revision_marks_finished_outages_as_done(team, alice):
