@@ -87,8 +87,9 @@ def test_answer_decides_whether_the_rows_of_a_bundle_count():
 )
 def test_currency_is_found_wherever_the_quote_names_it(text, currencies):
     quote = Quote(cells(text))
+    columns = find_columns(quote)
 
-    assert find_currency(quote, find_columns(quote), "EUR").others == currencies
+    assert find_currency(quote, columns, quote.rows(columns), "EUR").others == currencies
 
 
 def review(generated, quote, seed):
