@@ -9,6 +9,7 @@ from planner.importers.quotes import MAX_COLUMNS, MAX_ROWS, Columns, Quote, Shee
 from planner.importers.vms.workbook import Sheet
 
 Cells = list[list[str]]
+ROWS_TO_RECOGNIZE = 100
 
 
 def quote_in(sheets: Sequence[Sheet]) -> Quote:
@@ -23,7 +24,12 @@ def quote_in(sheets: Sequence[Sheet]) -> Quote:
     candidates = candidates or visible or [([], SheetDetails())]
     cells, details = min(candidates, key=lambda sheet: len(sheet[0]) > MAX_ROWS)
     others = tuple(other.name for _, other in priced if other is not details)
-    return Quote(cells, replace(details, other_sheets=others))
+    try:
+        return Quote(cells, replace(details, other_sheets=others))
+    except ValueError as error:
+        if priced or len(visible) == len(sheets):
+            raise
+        raise ValueError(f"{error} Hidden sheets are not read.") from None
 
 
 def _without_empty_rows(sheet: Sheet) -> tuple[Cells, SheetDetails]:
@@ -43,7 +49,7 @@ def _without_empty_rows(sheet: Sheet) -> tuple[Cells, SheetDetails]:
 def _start_of(cells: Cells) -> Quote | None:
     """Return the first rows of a sheet as a quote, or None if none of them has two numbers."""
     try:
-        return Quote([row[:MAX_COLUMNS] for row in cells[:MAX_ROWS]])
+        return Quote([row[:MAX_COLUMNS] for row in cells[:ROWS_TO_RECOGNIZE]])
     except ValueError:
         return None
 

@@ -130,16 +130,17 @@ class _Runs(NamedTuple):
     section_start: int | None
 
     def making(self, cents: int, *, ends_anywhere: bool = False) -> list[QuoteRow]:
-        """Return the items of the longest run that makes an amount, usually the last ones."""
-        longest: list[QuoteRow] = []
+        """Return the items of a run that makes an amount: several if possible, and the earliest."""
+        runs = []
         for skipped in _subsets(list(filter(None, self.optional))) if cents > 0 else ():
             kept = [row for row in self.above if not any(row.index in group for group in skipped)]
             sums = list(accumulate((row.cents for row in kept), initial=0))
             start_by_sum = dict(zip(reversed(sums), range(len(kept), -1, -1), strict=True))
             for end in range(len(kept) + 1) if ends_anywhere else (len(kept),):
                 start = start_by_sum.get(sums[end] - cents, end)
-                longest = max(longest, [row for row in kept[start:end] if row.quantity], key=len)
-        return longest
+                if items := [row for row in kept[start:end] if row.quantity]:
+                    runs.append(items)
+        return min(runs, key=lambda items: (len(items) == 1, items[0].index), default=[])
 
     def fill_section(self, items: Sequence[QuoteRow]) -> bool:
         return bool(items) and (self.section_start is None or items[0].index <= self.section_start)
@@ -147,13 +148,11 @@ class _Runs(NamedTuple):
 
 def _as_total(row: QuoteRow, runs: _Runs, *, has_unit_costs: bool) -> Doubt | None:
     """Return the doubt whether a row is a total, or None if nothing suggests that."""
-    if row.unit_cents is not None:  # Round prices add up by chance, so it must sum its section.
+    if row.unit_cents is not None:
         for cents in dict.fromkeys((row.cents, row.unit_cents)):
             summed = runs.making(cents)
-            quantities = (1, sum(item.quantity or 0 for item in summed))
-            is_sum = len(summed) > 1 or cents != row.cents
-            if is_sum and runs.fill_section(summed) and row.quantity in quantities:
-                return Doubt("total", [row], total_cents=cents, is_likely=row.has_total_word)
+            if runs.fill_section(summed) and (row.has_total_word or _sums_up(row, summed, cents)):
+                return Doubt("total", [row], total_cents=cents)
         return None
     summed = runs.making(row.cents, ends_anywhere=has_unit_costs)
     is_sum = len(summed) > 1
@@ -162,6 +161,13 @@ def _as_total(row: QuoteRow, runs: _Runs, *, has_unit_costs: bool) -> Doubt | No
     if is_likely or is_sum or row.has_total_word or runs.fill_section(summed):
         return Doubt("total", [row], total_cents=row.cents, is_likely=is_likely)
     return None
+
+
+def _sums_up(row: QuoteRow, items: Sequence[QuoteRow], cents: int) -> bool:
+    """Judge a row with a unit cost by its quantity too, because round prices add up by chance."""
+    is_in_price_column = len(items) > 1 and cents != row.cents
+    quantities = (1, sum(item.quantity or 0 for item in items))
+    return is_in_price_column or (row.quantity in quantities and row.name != items[-1].name)
 
 
 def _find_bundles(rows: Sequence[QuoteRow], totals: Collection[int]) -> list[Doubt]:

@@ -7,6 +7,7 @@ formula that was never calculated. These cells get the text that they would have
 import re
 import zipfile
 from collections.abc import Iterator
+from itertools import islice
 from typing import IO, Any
 from xml.etree import ElementTree
 
@@ -26,6 +27,7 @@ DOLLAR_LOCALES = {
     **dict.fromkeys(("c09", "en-au"), "AU"),
     **dict.fromkeys(("1409", "en-nz"), "NZ"),
 }
+MAX_FORMATTED_CELLS = 25_000  # the size of the largest quote
 REFERENCE = re.compile(r"([A-Z]{1,3})([0-9]{1,7})")
 ERROR = re.compile(rb"""t=["']e["']""")
 # The end of a formula, followed by an empty value or by the end of its cell.
@@ -56,7 +58,7 @@ class ShownCells:
         texts: set[tuple[int, str]] = set()
         if any(by_style.values()):
             with self.archive.open(part) as member:
-                for (_, column), cell in _cells(member):
+                for (_, column), cell in islice(_cells(member), MAX_FORMATTED_CELLS):
                     is_number = cell.get("t", "n") == "n" and cell.findtext("{*}v")
                     if is_number and (text := by_style.get(cell.get("s", "0"))):
                         texts.add((column, text))

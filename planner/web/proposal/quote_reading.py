@@ -98,15 +98,8 @@ class QuoteReadingForm(forms.Form):
             codes = and_list(sorted(named.others or named.hinted))
             self.add_error(None, f"The quote is in {codes}, but the proposal {conflict}. {CONVERT}")
         elif named.hinted:
-            code, text = next(iter(named.hinted.items()))
-            is_format = any(text == other for _, other in self.quote.sheet.format_texts)
-            reason = f"The quote says “{text[:MAX_QUOTED_CHARACTERS]}”."
-            if is_format:
-                reason = f"Their cells are formatted as {code}."
-            if (
-                self._ask("currency", "the currency", reason, f"Are the amounts in {currency}?")
-                is False
-            ):
+            question, reason = f"Are the amounts in {currency}?", " ".join(_currency_hints(named))
+            if self._ask("currency", "the currency", reason, question) is False:
                 self.add_error("currency", f"The proposal is in {currency}. {CONVERT}")
 
     @property
@@ -133,6 +126,13 @@ class QuoteReadingForm(forms.Form):
         footers = (row for row in self.rows if not (row.quantity or row.is_hidden))
         totals = [row for row in footers if row.cents * 3 > cents]
         return min(totals, key=lambda row: abs(row.cents - cents), default=None)
+
+
+def _currency_hints(named: QuoteCurrency) -> Iterator[str]:
+    if named.formatted_as:
+        yield f"The cells with the amounts are formatted as {and_list(sorted(named.formatted_as))}."
+    for text in sorted(set(named.noted.values())):
+        yield f"The quote says “{text[:MAX_QUOTED_CHARACTERS].removesuffix('.')}”."
 
 
 def _question_about(doubt: Doubt) -> tuple[str, str, str]:

@@ -259,11 +259,7 @@ class Printer:
         if not charges:
             discount = sum(self.discount_by_item_id[id(item)] for item in sold)
             cells["list total"] = self._money(net + discount)
-        # Without line totals, "UPS|1|400" and a closing "Endbetrag|1|400" are the same as two items
-        # at one price. No reader can tell them apart, so such a total gets no quantity.
-        is_like_item = "total" not in self.headers and "total" not in label.lower()
-        repeats_item = labels == self.language.total and [item.quantity for item in sold] == [1]
-        if self.total_quantity and not charges and not (is_like_item and repeats_item):
+        if self.total_quantity and not charges:
             quantity = sum(item.quantity for item in sold) if self.total_quantity == "sum" else 1
             cells["quantity"] = str(quantity)
             self.traits.add("total with a quantity")

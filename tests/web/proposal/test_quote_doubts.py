@@ -82,7 +82,7 @@ def test_quote_that_names_another_currency_is_refused(job, quote):
     "quote",
     [
         f"{QUOTE}\nAll prices are in US dollars.",
-        f"Prices in euros\n{QUOTE}",
+        f"Prices in euros may change with the currency\nUSD account: 123\n{QUOTE}",
         workbook({"Quote": cells(QUOTE)}, money_format="#,##0.00 [$\u20ac-407]"),
         workbook({"Quote": cells(QUOTE)}, money_format="[$$-409]#,##0.00"),
     ],
@@ -137,6 +137,12 @@ def test_total_that_only_its_amount_suggests_is_asked_about(job, answer, cost):
     ("quote", "answers"),
     [
         ("Item|Qty|Price\nServer|3|7700\nGrand total|3|23100", {}),
+        (f"{HEAD}Server|3|3000|9000\nDisk|3|850|2550\nTotal Care|1|11550|11550", {"total-3": "no"}),
+        ("Item|Qty|Price|Total|Disc|Net\nServer|3|10000|30000|33%|20100\nCare|3|1000|3000", {}),
+        ("Item|Qty|Price|Total|Moms %|Moms\nServer|3|7700|23100|25%|5775", {}),
+        ("Item|Qty|Price|Total|Cost center|Network ports\nServer|3|7700|23100|4711|4", {}),
+        (f"{HEAD}Server|3|2400|7200\nCPU|6|2500|15000\nDisk 7.68 TB|1|900|900", {}),
+        (f"Currency: CAD\n{QUOTE}\nCurrency: USD|IBAN DE13", {"currency": "yes"}),
         ("Item|Qty|Price\nServer|3|7100\nDisk|6|300\nAmount due|9|23100", {"total-3": "yes"}),
         ("Item|Qty|Amount\nServer|3|21300\nTotal Care, 5 years|3|1800\nGrand total||23100", {}),
         ("Item|Ordered|MSRP|Ext. list|Net|Ext. net\nServers\nServer|3|9000|27000|7700|23100", {}),
@@ -151,6 +157,14 @@ def test_untidy_quote_gives_its_cost(job, quote, answers):
     assert review.questions == list(answers)
 
     assert review.answer(answers).costs == [SERVER_COST]
+
+
+def test_currency_question_names_every_reason(job):
+    rows = cells(f"Our prices follow the rate of the euro.\n{QUOTE}")
+
+    review = job.for_server(workbook({"Quote": rows}, money_format="[$$-409]#,##0.00"))
+
+    assert all(word in review.form["currency"].help_text for word in ("USD", "the euro"))
 
 
 def test_visible_sheet_with_prices_is_read_and_named(job):
@@ -206,7 +220,7 @@ def test_sum_is_not_confirmed_beside_an_unused_column_that_could_change_it(job):
 
     for review in (
         unproven.answer({"column-unit": "2", "column-total": "3"}),
-        job.review(f"Item|Qty|Price|Amount|Discount\n{rows.replace('|19500.00', '')}"),
+        job.review(f"Item|Qty|Net price|Net amount|Discount\n{rows.replace('|19500.00', '')}"),
     ):
         assert "30,000.00" in review.lede
         assert "That matches" not in review.lede
@@ -215,7 +229,7 @@ def test_sum_is_not_confirmed_beside_an_unused_column_that_could_change_it(job):
 @pytest.mark.parametrize(
     "quote",
     [
-        "Description|Qty|Price|Unit\nRack|1|950.00|1\nCage nut|200|38.00|100",
+        "Description|Qty|Price|Unit\nRack|1|950.00|1\nCage nut|200|38.00|100\nTotal|201||101",
         "Description|Qty|Price\nRack|1|950.00\nCage nut|200|38.00/C",
     ],
 )
