@@ -112,14 +112,21 @@ def test_corrections_for_partly_done_work_reach_the_next_change(web, team, alice
     assert memory_before(post(web, "plan-changes", later, OWN_DESIGN)) == {256, 512}
 
 
-def test_work_that_goes_live_after_it_was_called_off_reaches_the_next_change(web, team, alice):
+@pytest.mark.parametrize("copy_has", ["nothing", "an option", "an edit"])
+def test_work_that_goes_live_after_all_reaches_the_next_change(web, team, alice, copy_has):
     option = closed_upgrade(team, alice)
-    submit(open_page(web, "plan-change", option.running_plan), "The work was called off")
+    later = submit(open_page(web, "plan-change", option.running_plan), "The work was called").row
+    if copy_has == "an option":
+        post(web, "plan-changes", later, OWN_DESIGN)
+    elif copy_has == "an edit":
+        save(later, alice, lambda plan: replace(plan, notes="Called off"))
 
     set_closed(row=option, is_closed=False, by=alice)
     go_live(web, option)
 
-    assert memory_before(post(web, "plan-change", option.running_plan, OWN_DESIGN)) == {512}
+    start = open_page(web, "plan-change", option.running_plan).row.running_plan
+    assert {node.memory_gib for node in start.document.nodes} == {512}
+    assert (start == later) == (copy_has != "an edit")
 
 
 @pytest.mark.parametrize("route", ["plan-change", "plan-changes"])
