@@ -150,6 +150,20 @@ def test_revision_warns_of_passed_work_that_stops_no_vm(team, alice, day, is_war
     assert any("has passed" in remark for remark in remarks) == is_warned
 
 
+def test_revision_advises_removing_the_option_that_was_not_built(team, alice):
+    order = Order(option_b(team, alice, migration(window=SATURDAYS)), alice).accept()
+    *build, _ = (task for task in tasks(order) if task.kind != "move_vms")
+
+    with on(build[-1].ends_on + 6 * WEEK):
+        order.finish(*(task.key for task in build))
+        order.revise(discount_percent=2)
+        remarks = order.get("plan-proposal-send").context["schedule_remarks"]
+
+    (remark,) = (text for text in remarks if "has passed" in text)
+    assert remark.startswith("Option A")
+    assert "Remove" in remark
+
+
 def test_revision_counts_the_vmware_renewal_that_late_work_needs(team, alice):
     order = Order(single(team, alice, from_vmware()), alice)
     web, url = order.web, order.url("plan-proposal-costs")
