@@ -181,8 +181,9 @@ def test_unreadable_offer_does_not_stop_the_price_list(editor, row, alice):  # n
     assert editor.post(url, form_data(editor.get(url))).status_code == 302
 
 
-def test_price_that_equals_its_cost_gets_no_warning(editor, row, alice, proposal_url):  # noqa: F811
+@pytest.mark.parametrize("cents", [820_000, 0])
+def test_price_at_cost_or_of_zero_gets_no_warning(editor, row, alice, proposal_url, cents):  # noqa: F811
     list_cost(row, alice, 820_000)
-    price_as_version_1_7(row, alice, 820_000)
+    price_as_version_1_7(row, alice, cents)
 
     assert "below-cost" not in editor.get(proposal_url).text
