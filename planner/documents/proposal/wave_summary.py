@@ -28,11 +28,16 @@ def waves_of(work: OptionWork) -> Iterator[tuple[ClusterWork, Task, MoveVms]]:
                 yield cluster, task, wave
 
 
+def planned_waves_of(work: OptionWork) -> Iterator[tuple[ClusterWork, Task, MoveVms]]:
+    """Ignore the recorded work, so that confirmed waves do not turn provisional once they begin."""
+    return waves_of(tuple(replace(cluster, change=cluster.planned) for cluster in work))
+
+
 def waves_digest(work: Mapping[str, OptionWork]) -> str:
     """Return a value that changes with any wave's date, VMs, method or downtime, or "" for none."""
     promised = []
     for key in sorted(work):
-        for _, task, wave in waves_of(work[key]):
+        for _, task, wave in planned_waves_of(work[key]):
             dates = (task.starts_on, task.ends_on)
             downtime = (task.downtime, task.downtime_minutes)
             promised.append((key, dates, sorted(wave.vms), wave.methods, downtime))

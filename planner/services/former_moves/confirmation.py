@@ -8,7 +8,7 @@ from planner.core.formatting import hours
 from planner.core.plan import Plan
 from planner.documents.proposal.dated_work import OptionWork
 from planner.documents.proposal.proposal import Proposal
-from planner.documents.proposal.wave_summary import waves_of
+from planner.documents.proposal.wave_summary import planned_waves_of
 from planner.models import Plan as PlanRow
 from planner.services.former_moves.completion import conversion_of
 from planner.services.former_moves.conversion import Conversion
@@ -35,7 +35,7 @@ def _keeps_waves(work: OptionWork, conversions: Sequence[Conversion]) -> bool:
     for conversion in conversions:
         for former in conversion.waves:
             confirmed[former.day, frozenset(former.vms)] = former, conversion
-    for cluster, task, wave in waves_of(work):
+    for cluster, task, wave in planned_waves_of(work):
         key = (str(task.starts_on), frozenset(wave.vms))
         if key not in confirmed or task.downtime_minutes is None:
             return False

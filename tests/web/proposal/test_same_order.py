@@ -189,12 +189,13 @@ def test_revision_counts_the_vmware_renewal_that_late_work_needs(team, alice):
 
 
 def test_revision_marks_finished_outages_as_done(team, alice):
-    order = Order(single(team, alice, migration(window=SATURDAYS)), alice).accept()
-    planned = tasks(order)
+    order = Order(single(team, alice, migration(window=SATURDAYS)), alice)
+    order.revise(confirmed_waves=order.get("plan-proposal-send").context["waves_digest"])
+    planned = tasks(order.accept())
     pilot = next(task for task in planned if task.kind == "move_vms")
-    with on(pilot.ends_on):
+    with on(pilot.ends_on + WEEK):
         order.finish(*(task.key for task in planned[: pilot.number]))
-    with on(pilot.ends_on + WEEK / 7):
+    with on(pilot.ends_on + WEEK + WEEK / 7):
         order.revise(discount_percent=2)
         work = offer_json.loads(order.publish().version.document).published.work["A"]
 
@@ -203,3 +204,4 @@ def test_revision_marks_finished_outages_as_done(team, alice):
     outages = [period for period in work.overview.periods if period.may_stop_vms]
     assert "(done)" in outages[0].when + outages[0].effect
     assert "(done)" not in outages[-1].when
+    assert not work.is_provisional
