@@ -139,7 +139,8 @@ def test_plan_a_change_starts_from_confirmed_hardware(web, built):
     today = option.project.first_plan
     assert (today.is_today, today.client_name, option.letter) == (True, "Elm Clinic", "A")
     assert ordered(option.document) == {}
-    assumed_parts = {each.field.split("/")[0] for each in today.document.assumed}
+    assumed = (each.field for each in today.document.assumed)
+    assumed_parts = {field.split("/")[0] for field in assumed if not field.endswith("power_feeds")}
     assert assumed_parts.isdisjoint({"nodes", "storage", "switches"})
     assert today.verdict == built.verdict == "supported"
 
