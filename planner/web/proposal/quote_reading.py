@@ -152,8 +152,8 @@ def _question_about(doubt: Doubt) -> tuple[str, str, str]:
         reason = "The quote has no total that shows what the sender meant."
         rows = f"Is the hidden row {names}" if is_one else f"Are the hidden rows {names}"
         return first, reason, f"{rows} part of the quote?"
-    reason = "Your answer applies to every row that names a number of pieces beside its price."
-    return first, reason, f"Is the price of {first} for {number(doubt.pieces)} pieces?"
+    reason = "Your answer applies to every row that names a number of units beside its price."
+    return first, reason, f"Is the price of {first} for {number(doubt.pieces)} units?"
 
 
 def _column_titles(quote: Quote) -> Iterator[str]:
