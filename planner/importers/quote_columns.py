@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from itertools import permutations
 from typing import NamedTuple
 
-from planner.importers.quote_discounts import net_columns
+from planner.importers.quote_discounts import is_after_discount, net_columns
 from planner.importers.quote_headers import (
     NAME,
     PRICE,
@@ -49,7 +49,7 @@ def _find_amounts(quote: Quote) -> Columns:
 
     readings = _readings(quote, counts or numeric, amounts)
     if not readings:
-        return Columns(name, _only(counts), *_costs_by_header(quote, amounts))
+        return Columns(name, _only(counts), *_costs_by_header(quote, _only(counts), amounts))
 
     def rank(reading: Reading) -> tuple[int, float, bool, int]:
         # A quantity and a unit cost can swap places. The quantity is the smaller one.
@@ -112,7 +112,9 @@ def _try(
     return Reading(columns, proven, quantities, totals)
 
 
-def _costs_by_header(quote: Quote, amounts: Sequence[int]) -> tuple[int | None, int | None]:
+def _costs_by_header(
+    quote: Quote, quantity: int | None, amounts: Sequence[int]
+) -> tuple[int | None, int | None]:
     """Return the columns of the unit cost and of the line total, of which one at most is known."""
     totals = [column for column in amounts if says(quote, column, TOTAL)]
     units = [column for column in amounts if column not in totals and is_money(quote, column)]
@@ -123,8 +125,10 @@ def _costs_by_header(quote: Quote, amounts: Sequence[int]) -> tuple[int | None, 
         is_net = not has_tax and (has_discount or not units)
         return None, _only(totals) if is_net else None
     unit = _only(units)
-    if unit is None or has_discount or not says(quote, unit, PRICE):
-        return None, None  # Beside a discount, a price may be the one before it.
+    if unit is None or not says(quote, unit, PRICE):
+        return None, None
+    if has_discount and not is_after_discount(quote, Columns(None, quantity, unit)):
+        return None, None
     return unit, None
 
 

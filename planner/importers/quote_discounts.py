@@ -47,6 +47,11 @@ def unused_columns(quote: Quote, columns: Columns) -> list[int]:
     return sorted(unused)
 
 
+def is_after_discount(quote: Quote, columns: Columns) -> bool:
+    """Return whether a discount leads from a higher price to the amounts that ``columns`` give."""
+    return _Comparison(quote, columns).is_after_discount
+
+
 class _Comparison:
     """``used`` holds the amount of each item, and ``discounts`` the columns that may have any."""
 
@@ -116,7 +121,7 @@ class _Comparison:
         return any(
             self.is_discounted(gross, self.used)
             for column in (*self.others, *self.columns.costs)
-            for gross in (self.as_totals(column), self.as_unit_costs(column))
+            for gross in (self.as_totals(column), self._as_headed(column))
         )
 
     def is_lower_price(self, column: int) -> bool:
