@@ -140,12 +140,12 @@ def _question_about(doubt: Doubt) -> tuple[str, str, str]:
     names = join_names([f"“{row.name}”" for row in doubt.rows])
     first, is_one = f"“{doubt.rows[0].name}”", len(doubt.rows) == 1
     if doubt.bundle:
-        reason = "They add up to its amount, and no total shows whether they count on their own."
+        reason = "Their amounts add up to that item's, and no total shows whether they are extra."
         return first, reason, f"Are {names} included in “{doubt.bundle.name}”?"
     if doubt.kind == "total":
         return (
             first,
-            "Its label or its amount suggests one, and it would otherwise count as an item.",
+            "Its label or amount looks like a total. If it is not one, it counts as an item.",
             f"Is {first} a total?",
         )
     if doubt.kind == "hidden":
