@@ -105,10 +105,19 @@ class StepForm(forms.Form):
         self.initial_texts[name] = plain_text(value)
 
     def ask_to_choose(
-        self, name: str, field: forms.ChoiceField, value: str | float | None, answer: str
+        self,
+        name: str,
+        field: forms.ChoiceField,
+        value: str | float | None,
+        answer: str,
+        *,
+        in_change: bool = False,
     ) -> None:
-        """Add a choice without preselecting our guess, so that choosing it counts as an answer."""
-        is_guess = answer in self.answers.defaults and not self.plan.is_change
+        """Add a choice without preselecting our guess, so that choosing it counts as an answer.
+
+        A change preselects what Today assumes, unless the answer also belongs ``in_change``.
+        """
+        is_guess = answer in self.answers.defaults and (in_change or not self.plan.is_change)
         self.ask(name, field, None if is_guess else value)
         if is_guess and value:
             guess = lower_first(self.describe(name, plain_text(value)))
