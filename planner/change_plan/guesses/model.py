@@ -37,6 +37,7 @@ class Fact:
     otherwise: str = ""
     is_open_if_unset: bool = False
     is_condition: bool = True  # A proposal's terms print the statement.
+    is_for_client: bool = True  # Otherwise, the consultant has to find out or decide.
 
     def open_places(self, today: Plan) -> list[Names]:
         places = []

@@ -84,6 +84,7 @@ FACTS = (
     Fact(
         key="vcpu-ratio",
         is_condition=False,
+        is_for_client=False,
         question="How many vCPUs may share a physical core?",
         paths=("capacity/vcpus_per_core_limit",),
         decides=("processors", "add_node", "build_cluster"),
@@ -236,6 +237,7 @@ FACTS = (
     Fact(
         key="port-layout",
         is_condition=False,
+        is_for_client=False,
         question="Which traffic does each network port carry?",
         paths=("nodes/*/interfaces/*/via",),
         decides=("advice",),
