@@ -23,6 +23,7 @@ from planner.core.shared_requirements import follow_requirements
 from planner.core.stored_baseline import starts_from, with_shareable_baseline
 from planner.designer.corrected_changes import with_corrected_hardware
 from planner.designer.design import design
+from planner.designer.shared_power import answered_feeds, follow_power_feeds
 from planner.designer.shared_workload import follow_workload, may_affect_workload
 from planner.models import Action, Plan as PlanRow, Revision, User
 from planner.services.permissions import NotAllowedError, authorize
@@ -207,7 +208,9 @@ def _may_affect_others(change: PlanChange, *, is_undo: bool) -> bool:
         return False
     if is_undo or change.row.is_today:
         return True
-    return old.title != new.title or old.licenses != new.licenses or may_affect_workload(old, new)
+    if old.title != new.title or old.licenses != new.licenses:
+        return True
+    return may_affect_workload(old, new) or bool(answered_feeds(old, new))
 
 
 def _follow_client_and_requirements(
@@ -231,6 +234,7 @@ def _follow_workload_and_title(
     if not row.is_today and not change.is_correction:
         resize = designs and not is_committed(row)
         plan = follow_workload(plan, change.old, change.new, resize=resize)
+        plan = follow_power_feeds(plan, change.old, change.new)
     plan = _follow_licenses(row, plan, change, designs=designs)
     return _follow_title(plan, change.old, change.new)
 
