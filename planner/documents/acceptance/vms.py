@@ -2,12 +2,15 @@
 
 from collections.abc import Iterator
 
+from planner.core.backup import sells_backup
 from planner.core.formatting import and_list
 from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
 from planner.core.vms import virtual_nics_by_vlan
 from planner.documents.acceptance.conditions import (
     MaintenanceLimit,
+    backup_product,
+    declines_backup,
     is_declined,
     maintenance_limit,
     needs_storage_maintenance_mode,
@@ -117,8 +120,9 @@ def updating_run(plan: Plan) -> Wording | None:
 
 @functional_test("vm-restore", "Backup and restore", "OPS-14")
 def backup(plan: Plan) -> Wording | None:
-    product = plan.operations.backup_product
-    if is_declined(product) or (plan.environment == "lab" and not product):
+    product = backup_product(plan)
+    is_needless = plan.environment == "lab" and not (product or sells_backup(plan))
+    if declines_backup(plan) or is_needless:
         return None
     if backs_up_inside_guests(plan):
         return Wording(

@@ -11,11 +11,11 @@ from planner.core.plan import VERSIONS, Plan
 from planner.core.rooms import site_noun
 from planner.core.vms import disks_by_format
 from planner.documents.acceptance.conditions import (
+    declines_backup,
     has_cache_drives,
     has_cno,
     has_csvs,
     has_pool,
-    is_declined,
     runs_at_least,
     storage_is_repaired,
     version_in_operation,
@@ -102,7 +102,7 @@ def _startup(plan: Plan) -> Iterator[Duty]:
 
 
 def _backup(plan: Plan) -> Iterator[Duty]:
-    if is_declined(plan.operations.backup_product):
+    if declines_backup(plan):
         return
     yield Duty(
         "Backup",
