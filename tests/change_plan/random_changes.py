@@ -5,6 +5,7 @@ from dataclasses import replace
 from planner.core.baseline import start_change
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.questions.addresses import Numbering
+from planner.designer.questions.backup import SuppliedBackup
 from planner.designer.questions.cards import Card, NodeCards, added_card
 from planner.designer.questions.certification import Lookup
 from planner.designer.questions.pool import Cache
@@ -29,6 +30,7 @@ VALUES = {
     "failures": (0, 2),
     "vcpus_per_core_limit": (1, 8),
     "volume_free_percent": (10, 40),
+    "backup": (SuppliedBackup(), SuppliedBackup(7, 0, 10)),
     "server_vendor": ("Fabrikam",),
     "server_model": ("R9",),
     "processor": ("Xeon Gold 6430", "E5-2650 v4", "EPYC 9354"),

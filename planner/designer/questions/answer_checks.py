@@ -70,6 +70,9 @@ def edition(plan: Plan, answers: Answers) -> str | None:
 def vms(_: Plan, answers: Answers) -> str | None:
     if not answers.vms:
         return "Enter at least one VM."
+    is_migration = answers.scenario in ("hyper_v_migration", "vmware_migration")
+    if is_migration and all(vm.origin == "new" for vm in answers.vms):
+        return "Keep at least one VM to migrate, or plan a new cluster instead of a migration."
     name_counts = Counter(vm.name.casefold() for vm in answers.vms if vm.name)
     for name, count in name_counts.items():
         if count > 1:

@@ -2,11 +2,13 @@
 
 import re
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from typing import Any, get_args
 
 from planner.core import quantities
 from planner.core.processor_counts import NUMBER_WORDS
 from planner.core.typed_addresses import read_dns_server, read_domain, split_addresses
+from planner.core.vm_origins import Origin
 from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.certification import Lookup
 from planner.designer.questions.question import AnswersError
@@ -17,9 +19,11 @@ from planner.schema.fields import Version, normalize_date, normalize_line
 NUMBER = r"\d+(?:[.,]\d+)*"
 VM_ROW = re.compile(  # "Web: 30 x 2/8/80"
     r"(?:(?P<name>[^:]+):\s*)?(?P<count>\d[^x*/]*)[x*]"
-    r"(?P<vcpus>[^/]+)/(?P<memory>[^/]+)/(?P<disk>[^/]+)",
+    r"(?P<vcpus>[^/]+)/(?P<memory>[^/]+)/(?P<disk>[^/]+?)"
+    r"(?:\s+\(?(?P<origin>new|physical)\)?)?",
     re.IGNORECASE,
 )
+ORIGINS: dict[str, Origin] = {"new": "new", "physical": "physical"}
 # The comma in "1,000 x 2/8/80", but not the one between the rows in "4 x 2/8/80,100 x 1/4/60"
 THOUSANDS_OF_VMS = re.compile(r"((?:^|[;:]|,\s)\s*\d\d?),(?=\d{3}\s*x)")
 # "512 GB", "1,5 To" or "4T". A bare G needs a space or three digits, because "25G" is a speed.
@@ -149,13 +153,14 @@ def _parse_vm_row(text: str, reader: ValueReader) -> Vm:
             "followed by the name of an inventory file."
         )
         raise AnswersError("vms", message)
-    return vm_row(
+    vm = vm_row(
         name=_normalize_or_raise(normalize_line, (row["name"] or "").strip(), "vms", "The text"),
         count=reader.count(quantities.VM_COUNT, row["count"]),
         vcpus=reader.count(quantities.VCPUS, row["vcpus"]),
         memory_gib=reader.amount(quantities.VM_MEMORY, row["memory"]),
         disk_gib=reader.amount(quantities.VM_DISK, row["disk"]),
     )
+    return replace(vm, origin=ORIGINS.get((row["origin"] or "").casefold()))
 
 
 def certification(text: str) -> dict[str, Any]:

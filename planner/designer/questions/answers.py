@@ -40,6 +40,12 @@ from planner.designer.questions import (
     witness_share,
 )
 from planner.designer.questions.answer_values import Fallback
+from planner.designer.questions.backup import (
+    SuppliedBackup,
+    parse_backup,
+    supplied_backup,
+    with_backup,
+)
 from planner.designer.questions.cards import (
     Card,
     NodeCards,
@@ -177,6 +183,13 @@ class Answers:
     )
     volume_free_percent: float | None = question(
         "capacity/volume_free_percent", default=lambda _: CapacityPolicy().volume_free_percent
+    )
+    backup: SuppliedBackup | None = question(
+        read=supplied_backup,
+        write=with_backup,
+        key="backup",
+        parse=parse_backup,
+        only_for="a new cluster or a migration",
     )
 
     # Servers

@@ -292,7 +292,9 @@ class QuickStartAnswers(Schema):
     nodes: Answer | None = Field(None, examples=[3])
     nics: Answer | None = Field(None, examples=["4 x 25"])
     storage: Answer | None = Field(None, examples=["iSCSI, 40 TB", "S2D"])
-    vms: Answer | None = Field(None, examples=["30 x 2/8/80, 4 x 8/64/500"])
+    vms: Answer | None = Field(
+        None, examples=["30 x 2/8/80, 4 x 8/64/500", "9 x 2/8/80, 1 x 4/16/200 new"]
+    )
     domain: Answer | None = Field(None, examples=["fabrikam.com, DNS 10.20.10.5"])
     lan: Answer | None = Field(None, examples=["10.20.10.0/24, gateway 10.20.10.1, VLAN 10"])
     installation: Answer | None = Field(None, examples=["desktop_experience"])
@@ -300,6 +302,7 @@ class QuickStartAnswers(Schema):
     server: Answer | None = Field(None, examples=["Dell PowerEdge R660, 2 x 16 cores, 512 GB"])
     failures: Answer | None = Field(None, examples=[1])
     growth: Answer | None = Field(None, examples=["10%", 10])
+    backup: str | None = Field(None, examples=["supplied", "30 days, 12 months, 5% daily change"])
     layout: Answer | None = Field(
         None, description="Only for three NIC ports with iSCSI.", examples=["dedicated", "team"]
     )
