@@ -14,6 +14,7 @@ from planner.importers.vms.merge import MergeResult, merge_inventory, vm_keys
 from planner.importers.vms.old_hosts import without_vacated_hosts
 from planner.importers.vms.selection import RUNNING, ImportChoices, exclusion_check
 from planner.schema import Vm
+from planner.sizing.totals import rows_from_totals
 from planner.sizing.vms import POWERED_OFF
 from planner.vm_moves.appliances import retired_appliances, with_retired
 from planner.vm_moves.choices import choices_of
@@ -107,9 +108,13 @@ def with_counted_vms(
 
 
 def without_other_vms(result: MergeResult) -> MergeResult:
-    """Return the result of an import, with only the VMs that it imports left in the plan."""
+    """Return the result of an import, without the plan's other VMs.
+
+    Named rows that were marked as physical or new stay, because no list of VMs has them.
+    """
     imported_names = {line.name for line in result.lines}
-    others = {vm.name for vm in result.plan.vms} - imported_names
+    others = {vm.name for vm in result.plan.vms if vm.origin not in ("physical", "new")}
+    others = (others | {vm.name for vm in rows_from_totals(result.plan)}) - imported_names
     remaining_imports = tuple(
         imported_vm for imported_vm in result.import_history if imported_vm.name not in others
     )
@@ -118,6 +123,10 @@ def without_other_vms(result: MergeResult) -> MergeResult:
     retired = tuple(vm for vm in choices_of(plan).retired_vms if vm.name in exported_names)
     plan = with_migration(plan, replace(choices_of(plan), retired_vms=retired))
     return replace(result, plan=plan, import_history=remaining_imports, absent=())
+
+
+def without_totals(plan: Plan) -> Plan:
+    return _without_vms(plan, {vm.name for vm in rows_from_totals(plan)})
 
 
 def _without_vms(plan: Plan, names: set[str]) -> Plan:

@@ -29,7 +29,7 @@ class ListPreview:
 
     ``summary`` is a sentence about what was read, and ``rows`` holds the texts below ``headers``.
     ``figures`` names the headers of numeric columns. ``back`` is the label and URL of the page
-    with the upload form.
+    with the upload form. ``alternative`` is the name and the label of a second button.
     """
 
     title: str
@@ -40,6 +40,7 @@ class ListPreview:
     headers: Sequence[str]
     rows: Sequence[Sequence[str]]
     figures: Sequence[str] = ()
+    alternative: tuple[str, str] | None = None
 
 
 def is_confirmed(request: HttpRequest) -> bool:

@@ -30,6 +30,7 @@ from planner.vm_moves.obstacles import (
     summarize_obstacles,
 )
 from planner.vm_moves.rows import used_gib
+from planner.vmware.existing_vms import without_totals
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.move_settings import MoveSettings
 from planner.web.grid.items import save_from_button
@@ -45,7 +46,7 @@ from planner.web.requirements.existing_hosts import (
     is_usage_a_snapshot,
 )
 from planner.web.requirements.import_forms import PhysicalServersForm, may_import
-from planner.web.requirements.physical_preview import physical_preview
+from planner.web.requirements.physical_preview import REPLACES_TOTALS, physical_preview
 from planner.web.requirements.square_chart import squares
 from planner.web.requirements.totals import TotalsForm
 
@@ -113,8 +114,12 @@ def add_physical(request: PageRequest, code: UUID) -> HttpResponse:
     if not (form.is_valid() and may_import(request, form)):
         return _render_page(request, opened, TotalsForm(), form)
     if not is_confirmed(request):
-        return render_preview(request, physical_preview(opened.row, form.listed), opened.row)
+        return render_preview(
+            request, physical_preview(opened.row, opened.plan, form.listed), opened.row
+        )
     plan = plan_as_of(opened.row, read_version(request, opened.row), opened.plan)
+    if REPLACES_TOTALS in request.POST:
+        plan = without_totals(plan)
     number = sum(source_vm.count for source_vm in form.listed.servers)
     summary = f"{pluralize(number, 'physical server')} added as {'a VM' if number == 1 else 'VMs'}"
     save = partial(add_physical_servers, servers=form.listed.servers)

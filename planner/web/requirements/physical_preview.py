@@ -5,17 +5,20 @@ from dataclasses import replace
 from django.urls import reverse
 
 from planner.core.formatting import number, pluralize
+from planner.core.plan import Plan
 from planner.importers.import_report import ImportRemark
 from planner.importers.vms.inventory import SourceVm
 from planner.importers.vms.physical_servers import PhysicalList, physical_servers
 from planner.models import Plan as PlanRow
 from planner.services.moves import stored_move
+from planner.sizing.totals import rows_from_totals
 from planner.web.list_preview import ListPreview
 
+REPLACES_TOTALS = "replaces_totals"
 SIZE_HEADERS = ("vCPUs", "Memory (GiB)", "Disks (GiB)")
 
 
-def physical_preview(row: PlanRow, server_list: PhysicalList) -> ListPreview:
+def physical_preview(row: PlanRow, plan: Plan, server_list: PhysicalList) -> ListPreview:
     """Return the VMs that a list's servers become, and say which ones replace earlier servers."""
     earlier_servers = physical_servers(stored_move(row).inventory)
     earlier_names = {server.name.casefold() for server in earlier_servers}
@@ -26,10 +29,17 @@ def physical_preview(row: PlanRow, server_list: PhysicalList) -> ListPreview:
             remarks.append(ImportRemark(text, server.row))
     count = sum(server.count for server in server_list.servers)
     noun = "a VM" if count == 1 else "VMs"
+    summary = f"{pluralize(count, 'physical server')} will be added to the plan as {noun}."
+    alternative = None
+    if estimated := sum(vm.count for vm in rows_from_totals(plan)):
+        vms = pluralize(estimated, "VM")
+        summary += f" Do they replace the {vms} from your totals, or are they additional?"
+        alternative = (REPLACES_TOTALS, f"Replace the {vms}")
     return ListPreview(
         title="Add physical servers",
-        summary=f"{pluralize(count, 'physical server')} will be added to the plan as {noun}.",
+        summary=summary,
         button="Add servers",
+        alternative=alternative,
         back=("Current environment", reverse("plan-requirements-existing", args=[row.code])),
         report=replace(server_list.report, remarks=tuple(remarks)),
         headers=("Server", *SIZE_HEADERS, "Operating system"),
