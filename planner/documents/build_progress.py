@@ -17,7 +17,11 @@ from planner.core.plan import Plan
 from planner.core.project_dates import ProjectDates
 from planner.documents.acceptance.numbered import LETTER, numbered_tests
 from planner.documents.build_steps import BUILD_LETTER, BuildStage, Step
-from planner.documents.build_steps.added_steps import ADDED_STEPS, EDITION
+from planner.documents.build_steps.added_steps import (
+    ADDED_TO_MIGRATIONS,
+    ADDED_TO_REPLACEMENTS,
+    ONE_ENDING,
+)
 from planner.documents.build_steps.beside_cluster import built_plan, replaces_cluster
 from planner.documents.build_steps.own_steps import logged_title
 from planner.documents.build_steps.recovery import PREPARE_STEP
@@ -141,10 +145,12 @@ def stage_progress(
     if replaces_cluster(plan):
         groups = _with_former_keys(groups)
     progress = _with_attempts(groups, attempts)
+    if replaces_cluster(plan):
+        return _without_late_additions(progress, ADDED_TO_REPLACEMENTS)
     if not plan.moves_from_hosts:
         return progress
     # Plans with kept hosts always had the steps that release the datastores.
-    return _without_late_additions(progress, {} if kept_hosts(plan) else ADDED_STEPS)
+    return _without_late_additions(progress, {} if kept_hosts(plan) else ADDED_TO_MIGRATIONS)
 
 
 def _without_late_additions(
@@ -166,7 +172,7 @@ def _in_finished_migration(
 ) -> Iterator[str]:
     """Yield the numbers of the steps before the last task's, if an earlier version finished it."""
     last = [task for task, step in required if step.task_key and not step.is_own][-1:]
-    if not _was_finished(last, before_edition=EDITION):
+    if not _was_finished(last, before_edition=ONE_ENDING):
         return
     for task, step in steps:
         if task is last[0]:
@@ -181,9 +187,14 @@ def _in_finished_task(
     """Yield the numbers of the added steps whose task was finished before they existed."""
     for task, step in steps:
         if step.action in added:
-            siblings = [other for other, its_step in required if its_step.task_key == step.task_key]
+            siblings = [other for other, its in required if _task_of(its) == _task_of(step)]
             if _was_finished(siblings, before_edition=added[step.action]):
                 yield task.number
+
+
+def _task_of(step: Step) -> str:
+    """Identify a step's task. In a change, that is the first part of the step's number."""
+    return step.task_key or step.number.partition(".")[0]
 
 
 def _was_finished(tasks: list[Task], *, before_edition: int) -> bool:

@@ -50,10 +50,10 @@ def test_witness_on_the_storage_is_not_called_independent_of_it():
 
 
 @pytest.mark.parametrize(("product", "is_listed"), [(None, True), ("None", False)])
-def test_backup_is_due_at_handover_unless_it_was_declined(product, is_listed):
+def test_backup_is_a_prerequisite_unless_it_was_declined(product, is_listed):
     found = asked(with_values(ISCSI, "operations", backup_product=product))
 
-    assert ("A backup system with storage for the backups is available" in found) is is_listed
+    assert any(text.startswith("A backup system") for text in found) is is_listed
 
 
 @pytest.mark.parametrize("growth", [0, 30])

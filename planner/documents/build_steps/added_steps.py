@@ -1,10 +1,13 @@
-"""The steps that were added to migrations after people had begun to record their progress.
+"""The steps that were added after people had begun to record their progress.
 
 Every record of progress stores the edition of the steps that it was made for. When a release adds
 a step, raise ``EDITION`` and list the step with it.
 """
 
-EDITION = 1  # Version 1.6.0 and earlier recorded edition 0.
+EDITION = 2  # Version 1.6.0 and earlier recorded edition 0, and versions up to 1.8.0 edition 1.
+ONE_ENDING = 1  # the edition from which all migrations end with the same steps
+CREATE_NEW_VMS = "create-new-vms"
 
 # The edition that added each step, by its key without the part after a colon
-ADDED_STEPS = dict.fromkeys(("retire-vcenter", "detach-datastores", "unmap-datastores"), 1)
+ADDED_TO_MIGRATIONS = dict.fromkeys(("retire-vcenter", "detach-datastores", "unmap-datastores"), 1)
+ADDED_TO_REPLACEMENTS = {CREATE_NEW_VMS: 2}

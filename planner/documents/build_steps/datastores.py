@@ -7,6 +7,7 @@ from planner.change_plan.work import RetireHosts
 from planner.core.formatting import and_list, pluralize
 from planner.core.kept_hosts import existing_hosts
 from planner.core.plan import Plan
+from planner.core.vm_origins import migrated_rows
 from planner.documents.build_steps.model import ARRAY, Step, once
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.content.steps import Caution, Instruction
@@ -28,7 +29,7 @@ def release_datastores(plan: Plan, work: RetireHosts, *, has_hosts: bool) -> Ite
 
 def _condition(plan: Plan) -> str:
     """Say when the steps apply, or return "" if the hosts can be expected to use an array."""
-    if all(vm.source and "vsan" in vm.source.traits for vm in plan.vms):
+    if all(vm.source and "vsan" in vm.source.traits for vm in migrated_rows(plan)):
         return "Do this only if the hosts have datastores besides vSAN."
     has_array = any(is_shared(plan, array) for array in plan.storage.arrays)
     if len(existing_hosts(plan)) == 1 and not has_array:

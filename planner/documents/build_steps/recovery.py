@@ -1,6 +1,7 @@
 """Build steps for VM replication to a disaster recovery site, and the recovery test."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from planner.analysis.recovery import (
     GroupRecovery,
@@ -77,10 +78,12 @@ def _manual_methods(plan: Plan) -> list[str]:
 
 def other_site(plan: Plan) -> Iterator[Step]:
     """Yield the steps that copy each recovery group to the recovery site, and test the copies."""
-    if replica_groups(plan):
-        yield prepare_replica(plan)
-        yield start_replication(plan)
-    yield from finish_recovery(plan)
+    if not replica_groups(plan):
+        yield from finish_recovery(plan)
+        return
+    for step in (prepare_replica(plan), start_replication(plan), *finish_recovery(plan)):
+        is_for_one_group = step.key != step.action  # That group has another method.
+        yield step if is_for_one_group else replace(step, sold_as="recovery_setup")
 
 
 def finish_recovery(plan: Plan) -> Iterator[Step]:
@@ -176,7 +179,7 @@ def _initial_copy_note(plan: Plan) -> str:
 def _connection_parameters(plan: Plan) -> dict[str, Data | Code | Switch]:
     is_workgroup = plan.directory.mode == "workgroup"
     return {
-        "ReplicaServerName": placeholder("broker at the recovery site"),
+        "ReplicaServerName": placeholder("broker or host at the recovery site"),
         "ReplicaServerPort": 443 if is_workgroup else 80,
         "AuthenticationType": "Certificate" if is_workgroup else "Kerberos",
         "CertificateThumbprint": placeholder("thumbprint") if is_workgroup else OMIT,
@@ -200,11 +203,12 @@ def prepare_replica(plan: Plan) -> Step:
         "each node at both sites",
         key=PREPARE_STEP,
         how=(
-            "In Failover Cluster Manager, add the Hyper-V Replica Broker role once to each "
-            "cluster, with an IP address and a name of up to 15 characters.",
-            "Configure the broker to accept replication from the other site and to store the "
-            "replicas on cluster storage.",
-            f"Enable the Hyper-V Replica {protocol} Listener firewall rule on every node.",
+            "In Failover Cluster Manager, add the Hyper-V Replica Broker role to this cluster, "
+            "with an IP address and a name of up to 15 characters. Have it accept replication from "
+            "the recovery site, and store the replicas on cluster storage.",
+            "If the recovery site has a cluster, give it a broker too. If it has a single host, "
+            "enable replication in that host's Hyper-V settings instead.",
+            f"Enable the Hyper-V Replica {protocol} Listener firewall rule at both sites.",
             trust,
         ),
         commands=(

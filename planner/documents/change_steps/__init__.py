@@ -78,6 +78,7 @@ def _finish(
                 is_done_once=step.is_done_once,
                 optional=step.optional,
                 is_handover=step.is_handover,
+                sold_as=step.sold_as,
             )
         )
     return tuple(finished)

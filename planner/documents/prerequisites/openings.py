@@ -7,6 +7,7 @@ from ipaddress import ip_address
 
 from planner.analysis.placement.live_migration import can_live_migrate
 from planner.core.plan import Plan, at_least
+from planner.core.vm_origins import has_only_physical
 from planner.documents.build_steps.plan_terms import (
     has_server_core,
     uses_iwarp,
@@ -46,7 +47,7 @@ def openings(plan: Plan) -> Iterator[Opening]:
     yield from _storage(plan)
     yield from _witness(plan)
     yield from _administration(plan)
-    if plan.is_hyper_v_migration:
+    if plan.is_hyper_v_migration and not has_only_physical(plan):
         yield Opening(
             source="the existing hosts",
             target="the new nodes and back",

@@ -15,6 +15,7 @@ from planner.core.guest_os import (
 from planner.core.host_ports import vm_switches
 from planner.core.labels import version_name
 from planner.core.plan import Plan, at_least
+from planner.core.vm_origins import has_only_physical, migrated_rows
 from planner.documents.build_steps.model import Step, once
 from planner.documents.build_steps.name_lists import MAX_NAMES, awaits_nodes
 from planner.documents.build_steps.tpm_certificates import STORE_NAME
@@ -27,7 +28,7 @@ from planner.schema import Vm
 from planner.vm_moves.choices import source_platform, wanted_methods
 
 SOURCE_VLAN = (
-    "If the source VM uses a different VLAN, keep that VLAN and make sure that the physical "
+    "If the original uses a different VLAN, keep that VLAN and make sure that the physical "
     "switches carry it."
 )
 
@@ -63,7 +64,11 @@ def source_notes(plan: Plan) -> Iterator[str]:
 
 
 def possible_linux_vms(plan: Plan) -> list[Vm]:
-    return [vm for vm in plan.vms if not _has_known_guest(plan, vm) or is_linux(vm.guest_os or "")]
+    return [
+        vm
+        for vm in migrated_rows(plan)
+        if not _has_known_guest(plan, vm) or is_linux(vm.guest_os or "")
+    ]
 
 
 def _has_known_guest(plan: Plan, vm: Vm) -> bool:
@@ -74,7 +79,7 @@ def _has_known_guest(plan: Plan, vm: Vm) -> bool:
 def _windows_before(plan: Plan, version: Numbers) -> list[Vm]:
     """Return the VMs whose guest OS is known to be a Windows version older than ``version``."""
     vms = []
-    for vm in plan.vms:
+    for vm in migrated_rows(plan):
         guest = parse_guest_os(vm.guest_os or "")
         if guest.is_windows and guest.is_before(version):
             vms.append(vm)
@@ -99,7 +104,7 @@ def _bios_only_names(plan: Plan) -> str:
     """Return the names of the VMs whose guest OS cannot boot in a generation 2 VM."""
     unsupported = {vm.name for vm in _unsupported_vms(plan)}
     names = []
-    for vm in plan.vms:
+    for vm in migrated_rows(plan):
         guest = parse_guest_os(vm.guest_os or "")
         if is_too_old_for_generation_2(guest) and vm.name not in unsupported:
             names.append(vm.name)
@@ -108,7 +113,7 @@ def _bios_only_names(plan: Plan) -> str:
 
 def disk_notes(plan: Plan) -> Iterator[str]:
     """Yield which volumes and disk types to use, citing the chapter only for what it lists."""
-    disks = [disk for vm in plan.vms for disk in vm.disks]
+    disks = [disk for vm in migrated_rows(plan) for disk in vm.disks]
     volumes = [disk.volume for disk in disks]
     kinds = [disk.kind for disk in disks if disk.format != "pass_through"]
     columns = []
@@ -149,7 +154,7 @@ def driver_note(plan: Plan) -> str:
 
 def configure(plan: Plan, title: str, opening: str, notes: Sequence[str]) -> Step:
     """Return the step that applies the VM settings. Its first sentence starts with ``opening``."""
-    if any(vm.nics and not has_invented_name(plan, vm) for vm in plan.vms):
+    if any(vm.nics and not has_invented_name(plan, vm) for vm in migrated_rows(plan)):
         settings = "processors, memory, virtual switch and VLAN"
         network_note = SOURCE_VLAN
     else:
@@ -161,7 +166,7 @@ def configure(plan: Plan, title: str, opening: str, notes: Sequence[str]) -> Ste
         nodes = "the nodes that have joined so far" if awaits_nodes(plan) else "the nodes"
         notes = [*notes, f"Spread the VMs across {nodes}{timing}."]
     expected = "Each VM has its planned settings"
-    if all(vm.highly_available for vm in plan.vms) and not runs_from_backup:
+    if all(vm.highly_available for vm in migrated_rows(plan)) and not runs_from_backup:
         expected += ", and all of its files are on cluster storage"
     action = f"{opening} its {settings} {_source_of_values(plan)}. {network_note}"
     return once(
@@ -175,12 +180,12 @@ def configure(plan: Plan, title: str, opening: str, notes: Sequence[str]) -> Ste
 
 def _source_of_values(plan: Plan) -> str:
     """Rows with invented names are only an estimate, so they must not resize a real VM."""
-    listed = [vm for vm in plan.vms if not has_invented_name(plan, vm)]
+    listed = [vm for vm in migrated_rows(plan) if not has_invented_name(plan, vm)]
     if not any(vm.vcpus or vm.memory_gib for vm in listed):
         return "to match the source VM"
-    if len(listed) < len(plan.vms):
+    if len(listed) < len(migrated_rows(plan)):
         return "to match the source VM, unless “Virtual machines” lists them under its name"
-    if all(vm.vcpus and vm.memory_gib for vm in plan.vms):
+    if all(vm.vcpus and vm.memory_gib for vm in migrated_rows(plan)):
         return "as listed in “Virtual machines”"
     return "as listed in “Virtual machines”. Take any missing value from the source VM"
 
@@ -188,7 +193,7 @@ def _source_of_values(plan: Plan) -> str:
 def converted_vm_notes(plan: Plan) -> Iterator[str]:
     yield from _secure_boot_note(plan, possible_linux_vms(plan))
     yield from _tpm_note(plan)  # A virtual TPM locks the Secure Boot template.
-    if any(is_linux(vm.guest_os or "") for vm in plan.vms):
+    if any(is_linux(vm.guest_os or "") for vm in migrated_rows(plan)):
         yield "On Linux VMs, set each NIC's recorded MAC address as a static address."
     else:
         yield "Reuse any MAC address that a license or DHCP reservation depends on."
@@ -197,7 +202,8 @@ def converted_vm_notes(plan: Plan) -> Iterator[str]:
 def _tpm_note(plan: Plan) -> Iterator[str]:
     if not at_least(plan.oldest_version, "2016"):
         return
-    note = "If the source VM has a virtual TPM, add one now, with a local key protector."
+    original = "server has a TPM" if has_only_physical(plan) else "source VM has a virtual TPM"
+    note = f"If the {original}, add one now, with a local key protector."
     if len(plan.nodes) > 1 or awaits_nodes(plan):
         nodes = "the nodes that have joined" if awaits_nodes(plan) else "every node"
         note += f" Export this node's {STORE_NAME} with their keys, and import them on {nodes}"

@@ -6,6 +6,7 @@ from dataclasses import replace
 from planner.analysis.capacity.licenses import windows_guests
 from planner.core.formatting import and_list
 from planner.core.plan import Plan, at_least
+from planner.core.vm_origins import source_vm
 from planner.documents.build_steps.conversion import tools
 from planner.documents.build_steps.conversion.notes import (
     configure,
@@ -69,7 +70,7 @@ def trial_conversion(methods: Sequence[Method]) -> Iterator[Step]:
 
 def _convert(plan: Plan, methods: Sequence[Method]) -> Iterator[Step]:
     yield once(
-        "Prepare the source VMs",
+        f"Prepare the {source_vm(plan)}s",
         SOURCE,
         key="prepare-source-vms",
         how=source_notes(plan),
@@ -100,7 +101,7 @@ def _convert(plan: Plan, methods: Sequence[Method]) -> Iterator[Step]:
 def _shut_down(plan: Plan) -> Step:
     if source_platform(plan) != "vmware":
         return once(
-            "Shut down the source VMs",
+            f"Shut down the {source_vm(plan)}s",
             SOURCE,
             key="shut-down-source-vms",
             how=(
@@ -133,7 +134,7 @@ def _cut_over(plan: Plan) -> Step:
         GUEST,
         key="cut-over",
         how=(
-            "Start each new VM after you confirm that its source VM is off.",
+            f"Start each new VM after you confirm that its {source_vm(plan)} is off.",
             "If the guest OS detects a new NIC, remove the old one and enter the recorded IP "
             "settings.",
             "Bring any offline data disks online, and compare the volumes with your record.",
@@ -185,8 +186,8 @@ def _verify(plan: Plan, methods: Sequence[Method]) -> Step:
             _reactivation(plan),
             "" if "guest" in methods else ENCRYPT_AGAIN,
             "Add each VM to backup and monitoring. Run its first backup after the day's last wave.",
-            "Exclude the source VM from its backup job, and revoke its backup license. Protect its "
-            "last backup from before the downtime against expiry.",
+            f"Exclude the {source_vm(plan)} from its backup job, and revoke its backup license. "
+            "Protect its last backup from before the downtime against expiry.",
         ),
         expected="The testers have approved every application, and the first backup succeeds.",
     )
@@ -200,9 +201,9 @@ def roll_back(plan: Plan, methods: Sequence[Method]) -> Step:
         how=(
             *_rollback_actions(plan, methods),
             "Remove the new VM's clustered role, and take it out of backup and monitoring. Return "
-            "the source VM to its backup job, and check that a backup succeeds.",
+            f"the {source_vm(plan)} to its backup job, and check that a backup succeeds.",
         ),
-        expected="After a rollback, the application is running on its source VM again.",
+        expected=f"After a rollback, the application is running on its {source_vm(plan)} again.",
         optional=True,
     )
 
@@ -232,8 +233,8 @@ def _rollback_actions(plan: Plan, methods: Sequence[Method]) -> Iterator[str | C
     if source_platform(plan) == "vmware" and any(METHODS[key].removes_tools for key in methods):
         yield "Start the source VM, reinstall VMware Tools and check its IP settings."
     else:
-        yield "Start the source VM."
-    yield f"If the source VM does not start, restore it from its backup. {ENCRYPT_AGAIN}"
+        yield f"Start the {source_vm(plan)}."
+    yield f"If the {source_vm(plan)} does not start, restore it from its backup. {ENCRYPT_AGAIN}"
     if "instant_recovery" in methods:
         yield "If the VM's recovery is still open, save any newer data and select Stop publishing."
 

@@ -6,7 +6,9 @@ Machine Manager and with Windows Admin Center.
 
 from collections.abc import Collection, Iterator
 
+from planner.change_plan import ChangePlan, Task
 from planner.core.plan import Plan
+from planner.core.vm_origins import migrated_rows
 from planner.documents.build_steps.conversion.notes import (
     disk_notes,
     firmware_notes,
@@ -18,7 +20,7 @@ from planner.schema.migration import Method
 from planner.vm_moves.choices import source_platform, wanted_methods
 
 TOOL = "the migration tool"
-KEEP_SOURCE = Caution("Keep the source VMs powered off after the transfer, and do not delete them.")
+KEEP_SOURCE = Caution("Keep the originals powered off after the transfer, and do not delete them.")
 KEEP_PUBLISHING = Caution(
     "Until Migrate to production has finished, the VM runs from the backup. Never select Stop "
     "publishing, which deletes the VM and its changes, and do not restart its node or the backup "
@@ -40,9 +42,18 @@ def may_run_from_backup(plan: Plan, method: Method) -> bool:
     return method == "instant_recovery"
 
 
+def rehearsed_waves(plan: Plan, change: ChangePlan) -> list[Task]:
+    """Return the waves before which the client must rehearse the recovery of the VMs."""
+    return [
+        task
+        for task, wave in zip(change.waves, change.vm_moves, strict=True)
+        if any(may_run_from_backup(plan, method) for method in wave.methods)
+    ]
+
+
 def fixed_disk_note(plan: Plan, method: Method) -> str:
     """Return how to get the plan's fixed disks, if the method may not create them."""
-    has_fixed_disks = any(disk.kind == "fixed" for vm in plan.vms for disk in vm.disks)
+    has_fixed_disks = any(disk.kind == "fixed" for vm in migrated_rows(plan) for disk in vm.disks)
     if not has_fixed_disks or not may_run_from_backup(plan, method):
         return ""
     return (

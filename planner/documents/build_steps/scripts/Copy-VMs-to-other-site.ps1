@@ -2,7 +2,7 @@
 .SYNOPSIS
 Replicates VMs to another site with Hyper-V Replica.
 .DESCRIPTION
-Run this script on any node once the other site accepts replicas, and again after you add VMs. -Server specifies the full name of that site's Hyper-V Replica Broker. -Undo stops replication but keeps the replicas.
+Run this script on any node once the other site accepts replicas, and again after you add VMs. -Server specifies the full name of that site's Hyper-V Replica Broker, or of its single host. -Undo stops replication but keeps the replicas.
 #>
 [CmdletBinding(SupportsShouldProcess = $true)]
 param([string] $Server, [switch] $Undo)
@@ -14,7 +14,7 @@ $roles = @(Get-ClusterGroup | Where-Object { "$($_.GroupType)" -eq 'VirtualMachi
 $there = @($plan.Replicas | ForEach-Object { $_.Names } | Where-Object { @($roles | ForEach-Object { $_.Name }) -contains $_ })
 $copied = @(Get-ClusterNode | Where-Object { "$($_.State)" -ne 'Down' } | ForEach-Object { Get-VMReplication -ComputerName $_.Name } | ForEach-Object { $_.VMName })
 if (-not $Undo -and -not $WhatIfPreference -and -not $Server -and @($there | Where-Object { $copied -notcontains $_ })) {
-    $Server = Read-Host -Prompt 'Full name of the Hyper-V Replica Broker at the other site'
+    $Server = Read-Host -Prompt 'Full name of the Hyper-V Replica Broker or single host at the other site'
 }
 $how = @{ ReplicaServerName = $Server; ReplicaServerPort = 80; AuthenticationType = 'Kerberos' }
 if ($plan.Cluster.Workgroup -and $Server) {
