@@ -12,6 +12,7 @@ from typing import Literal, NamedTuple
 
 from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
+from planner.core.hosted_arrays import physical_arrays
 from planner.core.kept_hosts import other_nodes
 from planner.core.known_hardware.nodes import is_known_value
 from planner.core.ownership import existing_array, existing_server, with_ownership
@@ -63,6 +64,18 @@ def has_guessed_feeds(plan: Plan, device: Node | Switch | StorageArray) -> bool:
     if not device.owned or not device.power_feeds:
         return False
     return is_assumed(plan, *LISTS[type(device)], device.name, "power_feeds")
+
+
+def assumes_client_feeds(plan: Plan) -> bool:
+    """Return whether all devices have two power feeds, if the client's are as the plan assumes."""
+    devices: list[Node | Switch | StorageArray] = [
+        *plan.nodes,
+        *plan.switches,
+        *physical_arrays(plan),
+    ]
+    if not any(has_guessed_feeds(plan, device) for device in devices):
+        return False
+    return all(len(set(map(str.casefold, device.power_feeds))) > 1 for device in devices)
 
 
 def has_guessed_controllers(plan: Plan, array: StorageArray) -> bool:

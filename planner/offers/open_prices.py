@@ -62,7 +62,8 @@ def _unpriced_work(offer: Offer, key: str) -> Iterator[OpenPrice]:
     if offer.day_rate_cents is None and any(phase.days.get(key) for phase in offer.phases or ()):
         yield OpenPrice(key=key, reason="price")
     is_promised = offer.phases or (offer.duties and offer.duties.provider)
-    if is_promised and "services" not in sums(offer, key):
+    other_lines = tuple(line for line in offer.prices or () if not line.is_side_work)
+    if is_promised and "services" not in sums(replace(offer, prices=other_lines), key):
         yield OpenPrice(key=key, reason="work")
 
 

@@ -29,6 +29,7 @@ from planner.core.ownership import with_ownership
 from planner.core.plan import Plan
 from planner.offers.bill_of_materials import (
     adds_domain_controller,
+    backup_lines,
     hardware_lines,
     replication_lines,
 )
@@ -205,6 +206,7 @@ def _supplies_to_order(plan: Plan) -> list[Material]:
         *open_upgrade_lines(plan),
         *cable_lines(plan),
         *replication_lines(plan),
+        *backup_lines(plan),
     )
     return [line for line in lines if line.group != OWNED]
 

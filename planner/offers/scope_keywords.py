@@ -1,7 +1,7 @@
 """Recognizes work by the English words in an offer's phases, price lines and own texts.
 
 An offer without a ``scope`` takes its migration and its standard exclusions from these keywords,
-so changing them changes what stored offers promise. With a ``scope``, they only prompt a warning.
+so changing them changes what stored offers promise. With a ``scope``, they remove no promise.
 """
 
 import re
@@ -24,10 +24,9 @@ VM_MIGRATION = re.compile(
     re.IGNORECASE,
 )
 # An upgrade of the software in VMs, as opposed to that of hosts or of the VMs' configuration
-GUEST_UPGRADE = re.compile(
-    r"^(?!.*(firmware|configuration version|integration services))(?=.*upgrad)"
-    r".*\b(guest|VMs?\b|virtual machine|application|SQL|exchange|sharepoint|domain controller)",
-    re.IGNORECASE,
+GUEST_UPGRADE = (
+    r"(?!.*(firmware|configuration version|integration services))(?=.*upgrad)"
+    r".*\b(guest|VMs?\b|virtual machine|application|SQL|exchange|sharepoint|domain controller)"
 )
 # Standard exclusions, and the price lines that would contradict them.
 CONTRADICTED_BY: dict[Clause | None, str] = {
@@ -39,13 +38,15 @@ CONTRADICTED_BY: dict[Clause | None, str] = {
     Clause.NO_MIGRATION: rf"^services: .*{VM_MIGRATION.pattern}",
     Clause.NO_APPLICATIONS: r"^services: .*(application|data transfer|SQL|exchange|sharepoint)",
 }
-# These only prompt the warning, so that no stored offer loses an exclusion because of them.
-SUSPECTED_BY = CONTRADICTED_BY | {
+# A line that matches is named as an exception, which is true even if the keywords are mistaken.
+EXCEPTED_BY = CONTRADICTED_BY | {
     Clause.NO_OPERATIONS: (
         rf"{CONTRADICTED_BY[Clause.NO_OPERATIONS]}|facilit(y|ies) management|"
         r"^(?!hardware: |licen|.*(hardware|vendor|manufacturer)).*support (agreement|contract)"
     ),
+    Clause.NO_UPGRADES: rf"^services: {GUEST_UPGRADE}",
 }
+del EXCEPTED_BY[Clause.NO_MIGRATION]  # The scope decides that.
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,14 +92,15 @@ HANDING_OVER = Work(
 )
 
 
-def except_priced_upgrades(offer: Offer, exclusion: str) -> str:
-    """Return an exclusion, with an exception if it is that of upgrades and a service sells one."""
-    if clause_of(exclusion) is not Clause.NO_UPGRADES:
+def with_exceptions(offer: Offer, exclusion: str) -> str:
+    """Return a standard exclusion with the sold lines that would otherwise contradict it."""
+    keywords = EXCEPTED_BY.get(clause_of(exclusion))
+    if keywords is None:
         return exclusion
     names = []
     for line in offer.prices or ():
-        is_service = line.group == "services" and any(line.quantity.values())
-        if is_service and GUEST_UPGRADE.search(line.name):
+        is_match = re.search(keywords, f"{line.group}: {line.name}", re.IGNORECASE)
+        if is_match and any(line.quantity.values()):
             is_certain = not line.optional and all(map(line.quantity.get, offer.keys))
             names.append(f"“{line.name}”" if is_certain else f"“{line.name}” (if ordered)")
     return f"{exclusion}, except for {and_list(names)}" if names else exclusion
@@ -143,4 +145,4 @@ def _services(offer: Offer) -> list[str]:
     lines = (
         price for price in offer.prices or () if price.group == "services" and not price.optional
     )
-    return [price.name for price in lines if any(price.quantity.values())]
+    return [line.name for line in lines if any(line.quantity.values()) and not line.is_side_work]

@@ -20,11 +20,14 @@ class Answer:
     reason: str
     failure: FailureResult | None = None
     needs_site_failover: bool = False
+    assumes_power_feeds: bool = False
 
     @property
     def title(self) -> str:
         if self.is_met is None:
             return "Open"
+        if self.assumes_power_feeds:
+            return "Met, assuming two power feeds"
         return "Met" if self.is_met else "Not met"
 
 

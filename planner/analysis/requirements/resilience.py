@@ -14,6 +14,7 @@ from planner.analysis.replica_gaps import takeover_gaps
 from planner.analysis.requirements.answers import Answer
 from planner.analysis.requirements.gaps import describe_gaps, device_path, wiring_gaps
 from planner.core.caching import once_per_plan
+from planner.core.guessed_hardware import assumes_client_feeds
 from planner.core.plan import Plan
 from planner.core.vms import total_load
 
@@ -123,13 +124,20 @@ def check_maintenance_failure(plan: Plan) -> Answer:
 
 @once_per_plan
 def check_component_failure(plan: Plan) -> Answer:
-    return check_failures(plan, single_failures(plan, *COMPONENTS), wiring_gaps(plan))
+    return _check_components(plan, COMPONENTS)
 
 
 @once_per_plan
 def check_redundancy(plan: Plan) -> Answer:
-    kinds = (kind for kind in COMPONENTS if kind != "array")
-    return check_failures(plan, single_failures(plan, *kinds), wiring_gaps(plan))
+    return _check_components(plan, [kind for kind in COMPONENTS if kind != "array"])
+
+
+def _check_components(plan: Plan, kinds: Sequence[str]) -> Answer:
+    if not assumes_client_feeds(plan):
+        return check_failures(plan, single_failures(plan, *kinds), wiring_gaps(plan))
+    other_kinds = (kind for kind in kinds if kind != "feed")
+    answer = check_failures(plan, single_failures(plan, *other_kinds), wiring_gaps(plan))
+    return replace(answer, assumes_power_feeds=bool(answer.is_met))
 
 
 @once_per_plan

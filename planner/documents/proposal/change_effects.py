@@ -46,6 +46,11 @@ AFFECTED_BY: dict[Subject, tuple[Measure, ...]] = {
 # Sound clusters often do not survive these failures, so they are not presented as weaknesses.
 RARELY_SURVIVED = frozenset({"maintenance", "rack", "site"})
 FULL_VOLUME_RULES = frozenset({"space.volume-nearly-full", "space.volume-overfull"})
+LOW_SPACE_RULES = FULL_VOLUME_RULES | {
+    "space.volume-without-reserve",
+    "space.no-room-for-snapshots",
+    "storage.array-too-small",
+}
 
 
 class Impact(IntEnum):
@@ -198,3 +203,13 @@ def relieves_full_volume(facts: Facts) -> bool:
         if any(finding.rule.id in FULL_VOLUME_RULES for finding in change.problem.findings)
     }
     return statuses == {"resolved"}
+
+
+def gains_needed_space(facts: Facts) -> bool:
+    """Return whether the storage has less free space than it should today, and enough afterward."""
+
+    def is_short(state: Facts) -> bool:
+        findings = (finding for finding in state.report.findings if not finding.missing)
+        return any(finding.rule.id in LOW_SPACE_RULES for finding in findings)
+
+    return is_short(facts.before) and not is_short(facts)

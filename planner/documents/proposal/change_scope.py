@@ -6,6 +6,7 @@ from enum import Enum, auto
 
 from planner.analysis.connections.multipath import has_paths_without_mpio
 from planner.analysis.recovery import newly_replicated
+from planner.core.backup import sells_backup
 from planner.core.baseline import devices, existing_device, renamed_baseline, retired_devices
 from planner.core.caching import once_per_plan
 from planner.core.host_ports import ports
@@ -24,6 +25,7 @@ class Measure(Enum):
     ADD_SERVERS = auto()
     ADD_ARRAYS = auto()
     REPLICATE_VMS = auto()
+    ADD_BACKUP = auto()
     ADD_SWITCHES = auto()
     REPLACE_SWITCHES = auto()
     ADD_CONTROLLERS = auto()
@@ -94,6 +96,8 @@ def _configuration_measures(plan: Plan) -> Iterator[Measure]:
         yield Measure.UPGRADE_WINDOWS
     if plan.recovery != today.recovery and newly_replicated(today, plan).recovery:
         yield Measure.REPLICATE_VMS
+    if sells_backup(plan):
+        yield Measure.ADD_BACKUP
     if plan.storage.mpio.enabled and has_paths_without_mpio(today):
         yield Measure.ENABLE_MPIO
     if plan.quorum.witness.type not in (today.quorum.witness.type, "none", None):

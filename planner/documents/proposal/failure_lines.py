@@ -14,6 +14,7 @@ from planner.analysis.placement.tolerance import placement_tolerance
 from planner.core.assumptions import assumed_places
 from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
+from planner.core.guessed_hardware import assumes_client_feeds
 from planner.core.hosted_arrays import is_hosted
 from planner.core.plan import Plan
 from planner.core.rooms import room_routes
@@ -73,8 +74,18 @@ def failure_lines(plan: Plan) -> tuple[FailureLine, ...]:
     return tuple(sorted(_merge_related_lines(lines), key=_table_order))
 
 
+def with_assumed_feeds(plan: Plan, lines: Iterable[FailureLine]) -> tuple[FailureLine, ...]:
+    """Return the rows as they are if the client's devices have the feeds that the plan assumes."""
+    if not assumes_client_feeds(plan):
+        return tuple(lines)
+    others = (line for line in lines if "power" not in line.subjects)
+    return tuple(sorted((*others, FailureLine(("power",), Outcome(UNNOTICED))), key=_table_order))
+
+
 def assumes_power_feeds(plan: Plan) -> bool:
     """Return whether a power failure goes unnoticed only because of unconfirmed power feeds."""
+    if assumes_client_feeds(plan):
+        return True
     if not any(place.endswith("/power_feeds") for place in assumed_places(plan)):
         return False
     power_lines = (line for line in failure_lines(plan) if "power" in line.subjects)

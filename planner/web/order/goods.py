@@ -6,10 +6,12 @@ from collections.abc import Iterable
 from planner.core.formatting import and_list, pluralize
 from planner.offers.materials import OWNED, Material
 
-DEVICES = {  # by ``Piece.kind``
+DEVICES = {  # by ``Piece.kind`` or ``Material.supplies``
     "server": ("server", "servers"),
     "storage": ("array", "arrays"),
     "switch": ("switch", "switches"),
+    "backup_server": ("backup server", "backup servers"),
+    "recovery_host": ("recovery host", "recovery hosts"),
 }
 
 
@@ -18,8 +20,8 @@ def describe_goods(lines: Iterable[Material]) -> str:
     bought = [line for line in lines if line.group != OWNED]
     counts: Counter[str] = Counter()
     for line in bought:
-        if line.piece:
-            counts[line.piece.kind] += line.quantity or 0
+        if kind := line.piece.kind if line.piece else line.supplies:
+            counts[kind] += line.quantity or 0
     devices = [pluralize(counts[kind], *nouns) for kind, nouns in DEVICES.items() if counts[kind]]
     if devices:
         return and_list(devices)

@@ -128,7 +128,7 @@ def test_optional_item_removes_no_assumption():
     texts = scope({"A": EVERYTHING}, line("Backup setup", "services", optional=True))
 
     assert (
-        "You will set up backups on the new platform before your VMs go live there, "
+        "You will set up backups on the new platform before the acceptance tests, "
         "unless you order the optional "
         "item “Backup setup”."
     ) in texts

@@ -22,7 +22,6 @@ from planner.documents.proposal.preparation import (
     gather_facts,
     prepare,
     price_workbook,
-    remarks,
 )
 from planner.documents.proposal.proposal import Proposal
 from planner.offers import offer_json
@@ -265,13 +264,13 @@ def test_typed_date_does_not_protect_a_date_that_merely_contains_it():
 
 
 @pytest.mark.parametrize("name", ["Facility management", "Support agreement"])
-def test_sold_operations_that_stay_excluded_get_a_warning(name):
+def test_sold_operations_are_excepted_from_their_exclusion(name):
     plans = {"A": designed()}
     offer = offer_for(plans, scope=Scope())
-    line = Price(group="yearly", name=name, unit_price_cents=100, quantity={"A": 1})
+    line = Price(group="services", name=name, unit_price_cents=100, quantity={"A": 1})
     offer = replace(offer, prices=(*offer.prices, line))
 
-    assert any(name in remark for remark in remarks(offer, prepare(offer, plans, INFO)))
+    assert any(name in text for text in prepare(offer, plans, INFO).proposal.offer.exclusions)
 
 
 def test_drives_without_a_price_of_their_own_are_included():

@@ -24,6 +24,7 @@ PHRASES: dict[Measure, tuple[str, ...]] = {
     Measure.ADD_SERVERS: ("an additional server", "{count} additional servers"),
     Measure.ADD_ARRAYS: ("an additional storage array", "{count} additional storage arrays"),
     Measure.REPLICATE_VMS: ("disaster recovery with Hyper-V Replica",),
+    Measure.ADD_BACKUP: ("a backup system",),
     Measure.ADD_SWITCHES: ("an additional switch", "{count} additional switches"),
     Measure.REPLACE_SWITCHES: ("a new switch", "{count} new switches"),
     Measure.ADD_CONTROLLERS: ("another storage controller", "{count} storage controllers"),

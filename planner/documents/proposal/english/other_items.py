@@ -1,0 +1,99 @@
+"""Describes what a proposal covers besides the cluster and the VMs that exist today."""
+
+from collections.abc import Iterator
+
+from planner.analysis.backup_storage import backup_tb
+from planner.core.backup import sold_retention
+from planner.core.formatting import join_names
+from planner.core.grouping import by_key
+from planner.core.plan import Plan
+from planner.core.vm_origins import new_rows, new_vm_count, rows_of
+from planner.documents.content.blocks import Block, Definitions, Text
+from planner.documents.proposal.english.pieces import WORK
+from planner.documents.proposal.english.recovery import recovery_conditions
+from planner.documents.proposal.english.replication import replication
+from planner.documents.proposal.english.side_purchases import unpriced_purchases
+from planner.documents.proposal.english.words import count_with_noun, options_named
+from planner.documents.proposal.proposal import Proposal
+from planner.offers.clusters import clusters_of
+from planner.offers.schema import Offer
+
+MAX_NAMES = 8
+
+
+def other_items(proposal: Proposal) -> Iterator[Block]:
+    """Yield a row for each kind of item in the recommended option."""
+    offer, plan = proposal.offer, proposal.best.plan
+    rows = [
+        ("Physical servers", _physical_servers(plan)),
+        ("New VMs", _new_vms(offer, plan)),
+        *_backups(plan),
+        ("Also included", _own_lines(offer)),
+    ]
+    if filled := tuple((label, text) for label, text in rows if text):
+        yield Definitions(filled, calculated="scope")
+
+
+def _physical_servers(plan: Plan) -> str:
+    count = sum(vm.count for _, cluster in clusters_of(plan) for vm in rows_of(cluster, "physical"))
+    if not count:
+        return ""
+    servers = count_with_noun(count, "physical server")
+    return f"The workload includes {servers} that will become {'VMs' if count > 1 else 'a VM'}."
+
+
+def _new_vms(offer: Offer, plan: Plan) -> str:
+    clusters = [cluster for _, cluster in clusters_of(plan)]
+    count = sum(map(new_vm_count, clusters))
+    if not count:
+        return ""
+    who = "You" if "new_vms" in unpriced_purchases(offer, offer.best, plan) else "We"
+    names = join_names((vm.name for cluster in clusters for vm in new_rows(cluster)), MAX_NAMES)
+    vms = count_with_noun(count, "new VM") + (f" ({names})" if names else "")
+    return f"{who} create {vms}. Installing applications is included only if listed in the prices."
+
+
+def _backups(plan: Plan) -> Iterator[tuple[str, str]]:
+    for name, cluster in clusters_of(plan):
+        if retention := sold_retention(cluster):
+            text = (
+                f"We set up backups of all VMs and test a restore. A server outside the cluster "
+                f"keeps {retention}, for which we estimate {backup_tb(cluster):,} TB of storage."
+            )
+            yield f"Backup of {name}" if name else "Backup", text
+
+
+def _own_lines(offer: Offer) -> str:
+    """Name the lines that a user added, unless the design already describes them."""
+    names = []
+    for line in offer.prices or ():
+        is_sold = line.quantity.get(offer.best) and not line.optional
+        if is_sold and not (line.piece or line.supplies or line.counts or line.name == WORK):
+            period = "monthly" if line.period else "annual"
+            names.append(f"{line.name} ({period})" if line.group == "yearly" else line.name)
+    return "; ".join(names)
+
+
+def second_site(proposal: Proposal) -> Iterator[Block]:
+    """Yield the disaster recovery of new clusters. A change describes it with its tasks."""
+    offer = proposal.offer
+    keys_by_section = by_key((_recovery(proposal, key, ""), key) for key in proposal.facts)
+    for keys in keys_by_section.values():
+        options = f" in {options_named(keys)}" if len(keys) < len(offer.keys) else ""
+        yield from _recovery(proposal, keys[0], options)
+
+
+def _recovery(proposal: Proposal, key: str, options: str) -> tuple[Block, ...]:
+    plan = proposal.plans[key]
+    is_our_work = "recovery_setup" not in unpriced_purchases(proposal.offer, key, plan)
+    blocks: list[Block] = []
+    for name, cluster in clusters_of(plan):
+        if cluster.is_existing:
+            continue
+        subject = f" for {name}{options}" if name else options
+        if section := tuple(replication(cluster, subject, is_our_work=is_our_work)):
+            blocks += section
+        elif conditions := recovery_conditions(cluster):
+            blocks.append(Text(f"Disaster recovery{subject}", "heading"))
+            blocks.append(Text(f"If the whole cluster is lost, {conditions}", calculated="risks"))
+    return tuple(blocks)

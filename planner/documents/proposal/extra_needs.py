@@ -1,0 +1,44 @@
+"""Counts what an option needs besides its clusters: a backup, a recovery site and new VMs."""
+
+from planner.analysis.recovery import newly_replicated, replicated_vms
+from planner.change_plan import change_plan
+from planner.core.backup import sells_backup
+from planner.core.baseline import renamed_baseline
+from planner.core.plan import Plan
+from planner.core.vm_origins import new_vm_count
+from planner.core.vms import total_load
+from planner.offers.clusters import clusters_of
+from planner.offers.schema import SidePurchase
+from planner.schema import Vm
+
+
+def extra_needs(plan: Plan) -> dict[SidePurchase, int]:
+    clusters = [cluster for _, cluster in clusters_of(plan)]
+    backed_up = [cluster for cluster in clusters if sells_backup(cluster)]
+    has_site = bool(vms_to_protect(plan))
+    return {
+        "backup_server": len(backed_up),
+        "backup_licenses": sum(total_load(cluster).vms for cluster in backed_up),
+        "recovery_host": int(has_site),
+        "recovery_license": int(has_site),
+        "recovery_setup": int(has_site and not plan.is_change),  # A change has a task for it.
+        "new_vms": sum(map(_new_vms_without_task, clusters)),
+    }
+
+
+def vms_to_protect(plan: Plan) -> tuple[Vm, ...]:
+    """Return the VMs that get their first replica. Any others already have a recovery host."""
+    vms: list[Vm] = []
+    for _, cluster in clusters_of(plan):
+        if cluster.baseline:
+            vms += replicated_vms(newly_replicated(renamed_baseline(cluster), cluster))
+        elif not cluster.is_existing:
+            vms += replicated_vms(cluster)
+    return tuple(vms)
+
+
+def _new_vms_without_task(plan: Plan) -> int:
+    """Count the new VMs, unless a change in place already bills them as a manual task."""
+    count = new_vm_count(plan)
+    is_in_place = count and plan.is_change and not change_plan(plan).new_cluster
+    return 0 if is_in_place else count
