@@ -1,0 +1,228 @@
+"""A proposal describes everything that is sold, and its build plan agrees."""
+
+import re
+from dataclasses import replace
+
+import pytest
+
+from planner.analysis.backup_storage import backup_tb
+from planner.change_plan import change_plan
+from planner.core.baseline import start_change
+from planner.documents.build_steps import steps
+from planner.documents.proposal.preparation import remarks
+from planner.offers.bill_of_materials import bill_of_materials
+from planner.offers.clauses import Clause
+from planner.offers.clusters import plan_of_clusters
+from planner.offers.purchases import purchases
+from planner.offers.schema import Scope
+from tests.change_plan.test_replication import replaced, today
+from tests.documents.corpus import sheets_of
+from tests.documents.proposal.test_promises import text_of
+from tests.support.offers import offer_for
+from tests.support.requests import (
+    JOBS,
+    chapters,
+    own_line,
+    plan_text,
+    prepared,
+    proposal_text,
+    purchase_lines,
+    request_for,
+    with_backup,
+    with_origins,
+    with_second_site,
+)
+
+for_every_job = pytest.mark.parametrize("job", JOBS)
+for_both_migrations = pytest.mark.parametrize("job", JOBS[1:])
+WITH_NEW_VM = "Web: 7 x 2/8/120; DB: 2 x 4/24/300; SQL01: 1 x 8/48/800"
+HYPERVISOR = re.compile(
+    r"(existing|old|source|current) (Hyper-V )?hosts?|Hyper-V's own tools|Hyper-V replicas|"
+    r"(source|original) VMs?|Disk2vhd"
+)
+
+
+def solution(*args, **changes):
+    return next(
+        text
+        for title, text in chapters(*args, **changes).items()
+        if title.startswith(("Proposed solution", "Your cluster afterward"))
+    )
+
+
+def wave_vms(plan):
+    return {name for wave in change_plan(plan).vm_moves for name in wave.vms}
+
+
+def step_named(plan, key):
+    return next(step for stage in steps(plan) for step in stage.steps if step.key == key)
+
+
+@for_every_job
+def test_second_site_is_described_and_listed_under_prices(job):
+    plan = with_second_site(request_for(job))
+
+    printed, lines = chapters(plan), purchase_lines(plan)
+
+    assert "two VMs at the recovery site" in printed[""]
+    assert "Databases (two VMs to Annex) 15 minutes 4 hours" in " ".join(solution(plan).split())
+    assert "recovery site" in printed["Resilience and capacity"]
+    assert {"recovery_host", "recovery_license", "recovery_setup"} <= lines.keys()
+    assert re.findall(r"\d+", lines["recovery_host"].name) == ["48", "600"]
+
+
+def test_failover_test_is_promised_only_if_the_setup_is_sold():
+    plan = with_second_site(request_for())
+
+    assert "We test it" not in solution(plan)
+    assert "We test it" in solution(plan, "recovery_setup")
+
+
+def test_second_site_of_another_option_is_described_too():
+    plan = request_for()
+
+    assert "Disaster recovery in option B" in solution({"A": plan, "B": with_second_site(plan)})
+
+
+def test_replica_step_and_sheet_cover_a_cluster_and_a_single_host():
+    plan = with_second_site(request_for())
+
+    for text in (text_of(step_named(plan, "prepare-replica")), text_of(*sheets_of(plan))):
+        assert "single host" in text
+        assert "each cluster" not in text
+
+
+def test_client_with_only_physical_servers_reads_of_no_hypervisor():
+    plan = request_for(vms="Web: 7 x 2/8/120 physical; DB: 2 x 4/24/300 physical")
+
+    methods = {member.method for wave in change_plan(plan).vm_moves for member in wave.members}
+
+    assert methods == {"backup"}
+    assert "remediation" not in proposal_text(plan).casefold()
+    assert HYPERVISOR.search(proposal_text(plan)) is None
+    assert HYPERVISOR.search(plan_text(plan)) is None
+
+
+@for_both_migrations
+def test_new_vm_is_sized_and_licensed_but_joins_no_wave(job):
+    existing = request_for(job, vms=WITH_NEW_VM)
+    plan = with_origins(existing, SQL01="new")
+
+    assert wave_vms(plan) == wave_vms(existing) - {"SQL01"} != wave_vms(existing)
+    assert bill_of_materials(plan) == bill_of_materials(existing)
+    assert purchase_lines(plan)["new_vms"].quantity == {"A": 1}
+    assert "SQL01" in text_of(step_named(plan, "create-new-vms"))
+    assert "You create one new VM" in solution(plan)
+    assert "We create one new VM" in solution(plan, "new_vms")
+
+
+def test_origin_means_nothing_in_a_new_cluster():
+    plan = request_for("new_cluster", vms=WITH_NEW_VM)
+
+    assert proposal_text(with_origins(plan, SQL01="new", DB="physical")) == proposal_text(plan)
+
+
+def test_priced_purchase_does_not_count_as_the_price_of_the_work():
+    plan = with_second_site(request_for())
+    phases = tuple(replace(phase, days={}) for phase in offer_for({"A": plan}).phases)
+
+    proposal = prepared(plan, "recovery_setup", phases=phases).proposal
+
+    assert [price.reason for price in proposal.open] == ["work"]
+
+
+@for_every_job
+def test_supplied_backup_is_described_and_is_not_the_clients_prerequisite(job):
+    plan = with_backup(request_for(job), days=14, months=6, change_percent=3)
+
+    text, lines = proposal_text(plan), purchase_lines(plan)
+
+    for value in ("14 days", "6 months", "3%", f"{backup_tb(plan)} TB"):
+        assert value in text
+    assert Clause.NO_BACKUP.value not in text
+    assert "You will set up backups" not in text
+    assert "A backup system" not in text_of(*sheets_of(plan))
+    assert (lines["backup_server"].quantity, lines["backup_licenses"].quantity) == (
+        {"A": 1},
+        {"A": 9},
+    )
+
+
+def test_backup_takes_six_hours_once_in_every_kind_of_work():
+    def minutes(plan):
+        return sum(task.minutes for task in change_plan(plan).tasks)
+
+    inherited = replaced(with_backup(today()))
+
+    for plan in (request_for(), replaced(today())):
+        assert minutes(with_backup(plan)) - minutes(plan) == 360
+    assert minutes(inherited) == minutes(replaced(today()))
+    assert "backup_server" not in purchase_lines(inherited)
+
+
+def test_change_that_only_adds_a_backup_has_a_task_and_purchases():
+    plan = with_backup(start_change(today()))
+
+    (task,) = (task for task in change_plan(plan).tasks if task.kind == "set_up_backup")
+
+    assert task.needs_delivery
+    assert [quantity for quantity, _ in purchases(plan)] == [1, 6]
+    assert "backup" in chapters(plan)[""].partition("propose")[2][:80]
+
+
+def test_prices_and_order_lists_of_several_clusters_have_the_same_backup_servers():
+    plan = plan_of_clusters({"Main": with_backup(request_for()), "DMZ": with_backup(request_for())})
+
+    listed = [line.quantity for line in bill_of_materials(plan) if line.item == "Backup server"]
+
+    assert purchase_lines(plan)["backup_server"].quantity == {"A": sum(listed)}
+
+
+def test_own_lines_appear_in_the_solution_unless_they_are_optional():
+    sold = (own_line("hardware", "UPS 3 kVA"), own_line("services", "Training", optional=True))
+
+    text = solution(request_for(), *sold)
+
+    assert "UPS 3 kVA" in text
+    assert "Training" not in text
+
+
+def test_sold_lines_contradict_no_exclusion():
+    sold = (own_line("yearly", "Peace of mind"), own_line("yearly", "Veeam Essentials"))
+
+    offer = prepared(request_for(), *sold, scope=Scope()).proposal.offer
+
+    assert Clause.NO_OPERATIONS.value not in offer.exclusions
+    (backup,) = (text for text in offer.exclusions if text.startswith(Clause.NO_BACKUP.value))
+    assert "Veeam Essentials" in backup
+
+
+def test_backup_that_is_only_a_price_line_is_pointed_out():
+    plan, line = request_for(), own_line("hardware", "Backup server, 20 TB")
+
+    def notes(design):
+        result = prepared(design, line)
+        return [text for text in remarks(result.proposal.offer, result) if line.name in text]
+
+    assert len(notes(plan)) == 1
+    assert notes(with_backup(plan)) == []
+
+
+@for_every_job
+def test_clients_backups_are_due_before_the_acceptance_tests(job):
+    plan = request_for(job)
+
+    (assumption,) = (
+        text for text in prepared(plan).proposal.offer.assumptions if "backups" in text
+    )
+
+    assert "acceptance tests" in assumption
+    assert re.search("A backup system[^:]* acceptance tests", text_of(*sheets_of(plan)))
+
+
+def test_sheet_lists_rehearsals_only_if_the_proposal_asks_for_them():
+    for job, is_asked in (("vmware_migration", True), ("hyper_v_migration", False)):
+        plan = request_for(job)
+
+        assert ("Rehearses" in proposal_text(plan)) is is_asked
+        assert ("rehearse" in text_of(*sheets_of(plan))) is is_asked

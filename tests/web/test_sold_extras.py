@@ -1,0 +1,153 @@
+"""A backup, a recovery host and new VMs in the order, and through the edits after an acceptance."""
+
+import pytest
+
+from planner.change_plan import dated_tasks
+from planner.core.formatting import date
+from planner.documents.content.document_info import DocumentInfo
+from planner.documents.work import work_stages
+from planner.services.documents.metadata import document_info
+from planner.services.offers.accepted import accepted_sale, has_empty_order
+from planner.services.offers.differences import design_is_as_ordered, differences
+from planner.services.plans.saving import create_plan
+from planner.services.project_schedule import project_schedule
+from planner.services.projects.design_changes import changed_designs
+from tests.documents.proposal.test_whole_request import WITH_NEW_VM
+from tests.support.orders import Order
+from tests.support.projects import a_running_project, reloaded, save
+from tests.support.requests import (
+    own_line,
+    plan_text,
+    prices_with,
+    request_for,
+    with_backup,
+    with_origins,
+    with_second_site,
+)
+
+pytestmark = pytest.mark.django_db
+BACKUP = ("backup_server", "backup_licenses")
+
+
+@pytest.fixture
+def offered(team, alice):
+    def offer(plan, *sold):
+        row = create_plan(team=team, plan=plan, by=alice)
+        order = Order(row, alice)
+        order.revise(prices=prices_with(plan, *sold))
+        return order
+
+    return offer
+
+
+def sale_of(order):
+    row = reloaded(order.row)
+    return accepted_sale(row, row.document)
+
+
+def listed(order, word):
+    return [line for line in sale_of(order).materials if word in line.item.casefold()]
+
+
+def stands(order):
+    """Return whether the order stands, after checking that Order and Send agree about it."""
+    row = reloaded(order.row)
+    is_same = design_is_as_ordered(order.version, row)
+    assert is_same == (not list(sale_of(order).differences()))
+    assert is_same == (not differences(order.version, order.user))
+    assert is_same == (not list(changed_designs([row.project])))
+    return is_same
+
+
+@pytest.mark.parametrize(
+    "sold",
+    [BACKUP, (own_line("hardware", "Backup server R760xd2"), BACKUP[1])],
+    ids=["ours", "own"],
+)
+def test_sold_backup_is_listed_once(offered, sold):
+    order = offered(with_backup(request_for()), *sold).accept()
+
+    assert [line.quantity for line in listed(order, "backup")] == [1, 9]
+    assert "1 backup server" in order.get("plan-documents-order").context["heading"]
+    assert stands(order)
+
+
+@pytest.mark.parametrize("job", ["new_cluster", "hyper_v_migration"])
+def test_adding_a_backup_changes_the_order(offered, alice, job):
+    order = offered(request_for(job)).accept()
+
+    save(order.row, alice, with_backup)
+
+    assert not stands(order)
+
+
+@pytest.mark.parametrize("retention", [{"days": 90}, {"months": 0}, {"days": None, "months": None}])
+def test_another_retention_changes_the_order(offered, alice, retention):
+    order = offered(with_backup(request_for("new_cluster")), *BACKUP).accept()
+
+    save(order.row, alice, lambda plan: with_backup(plan, **retention))
+
+    assert not stands(order)
+    assert len(listed(order, "backup server")) == 1
+
+
+def test_new_estimate_gets_only_a_remark_on_send(offered, alice):
+    order = offered(with_backup(request_for(), change_percent=5), *BACKUP).accept()
+    before = listed(order, "backup")
+    assert not order.get("plan-proposal-send").context["unpriced"]
+
+    save(order.row, alice, lambda plan: with_backup(plan, change_percent=10))
+
+    assert stands(order)
+    assert listed(order, "backup") == before
+    (remark,) = order.get("plan-proposal-send").context["unpriced"]
+    assert before[0].item in remark
+
+
+def test_change_that_only_adds_a_backup_has_something_to_order(team, alice):
+    _, option = a_running_project(team, alice, with_backup)
+
+    assert not has_empty_order(option)
+
+
+@pytest.mark.parametrize("sold", [(), ("recovery_host",)])
+def test_recovery_host_is_ordered_only_if_it_was_priced(offered, alice, sold):
+    order = offered(with_second_site(request_for("new_cluster")), *sold).accept()
+
+    heading = order.get("plan-documents-order").context["heading"]
+    assert len(listed(order, "recovery host")) == heading.count("recovery host") == len(sold)
+
+    save(order.row, alice, lambda _: request_for("new_cluster"))
+    assert design_is_as_ordered(order.version, reloaded(order.row)) == (not sold)
+    assert len(list(sale_of(order).differences())) == len(sold)
+
+
+@pytest.mark.parametrize(
+    ("sold", "owners"),
+    [
+        ((), ["The client"] * 2),
+        (("new_vms",), ["The engineer", "The client"]),
+        (("recovery_setup",), ["The client", "The engineer"]),
+    ],
+)
+def test_steps_say_whose_work_they_are(offered, sold, owners):
+    plan = with_second_site(with_origins(request_for(vms=WITH_NEW_VM), SQL01="new"))
+    row = offered(plan, *sold).row
+
+    stages = work_stages(plan, dates=project_schedule(row).dates)
+
+    facts = {step.key: dict(step.facts) for stage in stages for step in stage.steps}
+    assert [facts[key]["Done by"] for key in ("create-new-vms", "prepare-replica")] == owners
+
+
+def test_printed_sheet_dates_the_rehearsals_and_the_backup_system(offered):
+    row = offered(request_for("vmware_migration")).accept().row
+    info = DocumentInfo(**document_info(reloaded(row), row.revisions.get()))
+    change = dated_tasks(row.document, info.dates)
+    build = next(task for task in change.tasks if task.kind == "build_cluster")
+
+    text = plan_text(row.document, info)
+
+    rehearsals = text.partition("has been rehearsed")[2][:250]
+    assert f"{change.waves[0].starts_on.day} " in rehearsals
+    assert " ".join(date(build.ends_on).split()) in text.partition("A backup system")[2][:200]
