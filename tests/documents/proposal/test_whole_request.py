@@ -78,6 +78,21 @@ def test_failover_test_is_promised_only_if_the_setup_is_sold():
     assert "We test it" in solution(plan, "recovery_setup")
 
 
+def test_responsibilities_follow_the_prices():
+    plan = with_backup(with_second_site(with_origins(request_for(vms=WITH_NEW_VM), SQL01="new")))
+    usual = prepared(request_for()).proposal.offer.duties
+
+    def added(*sold):
+        duties = prepared(plan, *sold).proposal.offer.duties
+        return len(duties.provider) - len(usual.provider), len(duties.client) - len(usual.client)
+
+    assert [added(), added("new_vms"), added("new_vms", "recovery_setup")] == [
+        (1, 2),
+        (2, 1),
+        (3, 0),
+    ]
+
+
 def test_second_site_of_another_option_is_described_too():
     plan = request_for()
 

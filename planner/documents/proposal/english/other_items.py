@@ -28,7 +28,7 @@ def other_items(proposal: Proposal) -> Iterator[Block]:
         ("Physical servers", _physical_servers(plan)),
         ("New VMs", _new_vms(offer, plan)),
         *_backups(plan),
-        ("Also included", _own_lines(offer)),
+        ("Other items", _own_lines(offer)),
     ]
     if filled := tuple((label, text) for label, text in rows if text):
         yield Definitions(filled, calculated="scope")
@@ -70,7 +70,7 @@ def _own_lines(offer: Offer) -> str:
         is_sold = line.quantity.get(offer.best) and not line.optional
         if is_sold and not (line.piece or line.supplies or line.counts or line.name == WORK):
             period = "monthly" if line.period else "annual"
-            names.append(f"{line.name} ({period})" if line.group == "yearly" else line.name)
+            names.append(f"{line.name} ({period} cost)" if line.group == "yearly" else line.name)
     return "; ".join(names)
 
 

@@ -112,12 +112,17 @@ def _sold_devices(offer: Offer, key: str) -> Iterator[str]:
     for line in offer.prices or ():
         if line.piece and not line.is_extra and line not in provided:
             counts[line.piece.kind] += round(line.quantity.get(key, 0))
+        elif line.supplies and not line.is_extra:
+            counts[line.supplies] += round(line.quantity.get(key, 0))
     if counts["server"]:
         yield count_with_noun(counts["server"], "server")
     if counts["storage"]:
         yield "shared storage"
     if counts["switch"]:
         yield count_with_noun(counts["switch"], "switch", "switches")
+    for kind, noun in (("backup_server", "backup server"), ("recovery_host", "recovery host")):
+        if counts[kind]:
+            yield count_with_noun(counts[kind], noun)
 
 
 def _works_after_hours(work: OptionWork) -> bool:
