@@ -10,7 +10,7 @@ from planner.core.grouping import by_key
 from planner.core.labels import system_name
 from planner.core.rooms import site_noun
 from planner.documents.content.blocks import DASH, Block, Heading, Strong, Table, TableCell, Text
-from planner.documents.proposal.english.failure_table import LIMITS
+from planner.documents.proposal.english.failure_table import simulation_limits
 from planner.documents.proposal.english.failures import describe_line, describe_recovery
 from planner.documents.proposal.english.headroom import capacity
 from planner.documents.proposal.english.measures import describe_scope
@@ -78,7 +78,8 @@ def comparison(proposal: Proposal, *, with_resilience: bool = True) -> Iterator[
         headings = Heading("Common features", 30, "text"), Heading("Description", 70, "text")
         body = tuple((TableCell(row.label, "strong"), *row.cells) for row in common_rows)
         yield Table("", headings, body, dense=True, calculated="risks")
-        yield Text(f"We simulated each failure in a software model. {LIMITS}", "small")
+        limits = simulation_limits(proposal.plans.values())
+        yield Text(f"We simulated each failure in a software model. {limits}", "small")
 
 
 def _warnings_and_risks(proposal: Proposal) -> Iterator[Block]:
