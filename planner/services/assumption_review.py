@@ -13,7 +13,7 @@ from planner.services.acceptance_answers import not_confirmed, to_review
 from planner.services.client_replies import settle_reply
 from planner.services.dates import date_text
 from planner.services.offers.options import clusters_of_project
-from planner.services.plans.saving import save_plan
+from planner.services.plans.answers import save_answered_plan
 
 Device = TypeVar("Device", Node, Switch, StorageArray)
 
@@ -54,7 +54,8 @@ def review_assumptions(*, row: PlanRow, reply: ClientReply, by: User, apply: boo
     """Mark a client's unconfirmed assumptions as reviewed, and with ``apply`` save them.
 
     They are saved to ``row``, the accepted option, or to every cluster of its project. Return False
-    if a colleague has already reviewed them.
+    if a colleague has already reviewed them. Raise ``SharedChangeError`` if an answer about a
+    running cluster cannot be saved in Today.
     """
     PlanRow.objects.of_project(row).lock()
     reply.refresh_from_db(fields=["read_at"])
@@ -65,6 +66,8 @@ def review_assumptions(*, row: PlanRow, reply: ClientReply, by: User, apply: boo
         summary = "Applied the client's answers to our assumptions"
         for target in targets:
             plan = with_answers(target.document, reply)
-            save_plan(row=target, plan=plan, version=target.version, by=by, summary=summary)
+            save_answered_plan(
+                row=target, plan=plan, version=target.version, by=by, summary=summary
+            )
     settle_reply(reply=reply, answer="", by=by)
     return True

@@ -13,6 +13,7 @@ from planner.rules import Finding, check
 from planner.services.acceptance_answers import to_review
 from planner.services.assumption_review import review_assumptions, with_answers
 from planner.services.client_replies import all_replies
+from planner.services.plans.shared_changes import SharedChangeError
 from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan, plan_page
 
@@ -28,7 +29,12 @@ def page(request: PageRequest, code: UUID, clientreply: int) -> HttpResponse:
         return redirect(row)
     if request.method == "POST":
         apply = "apply" in request.POST
-        if review_assumptions(row=row, reply=reply, by=request.user, apply=apply):
+        try:
+            is_reviewed = review_assumptions(row=row, reply=reply, by=request.user, apply=apply)
+        except SharedChangeError as error:
+            messages.error(request, str(error))
+            return redirect(request.path)
+        if is_reviewed:
             done = "applied to the plan" if apply else "marked as reviewed"
             messages.success(request, f"The client's answers were {done}.")
             return redirect(row)
