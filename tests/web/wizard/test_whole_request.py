@@ -180,3 +180,13 @@ def test_power_supplies_of_new_hardware_stay_a_choice_of_each_option(alice, powe
     save(power_options[0], alice, with_one_supply)
 
     assert {node.power_feeds for node in reloaded(power_options[1]).document.nodes} == {("A", "B")}
+
+
+def test_new_totals_keep_the_rows_that_are_new(web, team, alice):
+    row = create_plan(team=team, plan=with_origins(request_for(), DB="new"), by=alice)
+
+    open_step(web, row, "workload").apply(
+        entry="totals", total_vms="8", total_memory="64", total_disk="800"
+    )
+
+    assert [(vm.count, vm.origin) for vm in reloaded(row).document.vms] == [(8, None), (2, "new")]
