@@ -6,7 +6,7 @@ from dataclasses import replace
 from planner.analysis.capacity.licenses import windows_guests
 from planner.core.formatting import and_list
 from planner.core.plan import Plan, at_least
-from planner.core.vm_origins import source_vm
+from planner.core.vm_origins import has_only_physical, rows_of, source_vm
 from planner.documents.build_steps.conversion import tools
 from planner.documents.build_steps.conversion.notes import (
     configure,
@@ -105,11 +105,11 @@ def _shut_down(plan: Plan) -> Step:
             SOURCE,
             key="shut-down-source-vms",
             how=(
-                "In the downtime window, stop the applications.",
+                _stop_applications(plan),
                 "If a VM does not run on Hyper-V, uninstall its hypervisor's guest tools."
                 if source_platform(plan) != "hyper_v"
                 else "",
-                "Shut down each VM.",
+                f"Shut down each {'server' if has_only_physical(plan) else 'VM'}.",
             ),
             expected="The VMs are powered off.",
         )
@@ -119,13 +119,20 @@ def _shut_down(plan: Plan) -> Step:
         # Windows Admin Center removes the tools in a later step, which then has this key.
         key="shut-down-source-vms" if "wac" in wanted_methods(plan) else REMOVE_TOOLS,
         how=(
-            "In the downtime window, stop the applications.",
+            _stop_applications(plan),
             "Uninstall VMware Tools before the conversion, because the uninstaller can fail "
             "on Hyper-V. Use the VM console, since the VM may lose its network connection.",
             "Shut down the guest OS.",
         ),
         expected="VMware Tools is uninstalled, and the VMs are powered off.",
     )
+
+
+def _stop_applications(plan: Plan) -> str:
+    text = "In the downtime window, stop the applications."
+    if rows_of(plan, "physical"):
+        text += " Take each physical server's final backup now, because its agent must be running."
+    return text
 
 
 def _cut_over(plan: Plan) -> Step:

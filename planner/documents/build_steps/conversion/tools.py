@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 
 from planner.change_plan import ChangePlan, Task
 from planner.core.plan import Plan
-from planner.core.vm_origins import migrated_rows
+from planner.core.vm_origins import has_only_physical, migrated_rows
 from planner.documents.build_steps.conversion.notes import (
     disk_notes,
     firmware_notes,
@@ -143,7 +143,12 @@ def transfer(plan: Plan, method: Method) -> Step:
 def _actions(plan: Plan, method: Method) -> Iterator[Instruction]:
     match method:
         case "backup":
-            yield "Take a final backup of each powered-off VM, and restore it to a cluster node."
+            if has_only_physical(plan):
+                yield "Restore each server's final backup as a VM on a cluster node."
+            else:
+                yield (
+                    "Take a final backup of each powered-off VM, and restore it to a cluster node."
+                )
             if may_run_from_backup(plan, method):
                 yield (
                     "With Veeam, use Instant Recovery to Hyper-V, and leave the VM off. Then "
