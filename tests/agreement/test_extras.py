@@ -8,7 +8,9 @@ from django.urls import reverse
 from planner import plan_json
 from planner.analysis.backup_storage import backup_tb
 from planner.change_plan import change_plan
-from planner.models import Plan as PlanRow
+from planner.documents.proposal.failure_lines import assumes_power_feeds
+from planner.models import ClientReply, Plan as PlanRow
+from planner.offers.clauses import Clause
 from planner.offers.margin import cost_key
 from planner.services.api_tokens import create_token
 from planner.services.offers.options import add_option
@@ -17,6 +19,7 @@ from tests.agreement import documents, pages
 from tests.agreement.extras import VMS, Job, design, extras, kind_of, stored, terabytes
 from tests.agreement.phrases import number
 from tests.documents.proposal.test_promises import text_of
+from tests.documents.proposal.test_stated_assumptions import REDUNDANCY, on_client_switches
 from tests.support.details import second_cluster
 from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
@@ -69,7 +72,7 @@ def our_steps(job):
     return {key for key, owner in job.owners.items() if owner == "The engineer"}
 
 
-@pytest.mark.parametrize("kind", ["new_cluster", "hyper_v_migration", "kept_hosts", "replacement"])
+@pytest.mark.parametrize("kind", NEEDS)
 def test_all_outputs_agree_on_what_is_sold(web, team, alice, kind):
     job = Job(enter_request(web, stored(design(kind), team, alice), alice), alice)
     needs, size = NEEDS[kind], backup_tb(job.row.document)
@@ -265,3 +268,30 @@ def test_api_takes_and_returns_the_values(client, team, alice):
     assert sum(wave["count"] for wave in pages.from_changes(changes["tasks"])) == 10
     lines = [line for line in offer["prices"] if "supplies" in line]
     assert {line["supplies"]: line["quantity"]["A"] for line in lines} == GOODS | SERVICES
+
+
+@pytest.mark.parametrize("kind", ["new_cluster", "replacement", "in_place"])
+def test_no_draft_assumes_two_feeds_after_the_client_denied_them(web, team, alice, kind):
+    plan = on_client_switches() if kind == "new_cluster" else with_backup(design(kind))
+    first = stored(replace(plan, requirements=(REDUNDANCY,)), team, alice)
+    job = Job(reloaded(first), alice)
+    before = task_titles(first)
+    link = job.open_link()
+    assert "assuming two" in link.text
+    assert Clause.TWO_CIRCUITS.value in job.proposal_text
+    job.accept_on(link, assumption0="No")
+    reply = ClientReply.objects.get()
+    assert f"{Clause.TWO_CIRCUITS.value[:-1]}: No" in reply.text
+
+    web.post(reverse("plan-assumption-review", args=[first.code, reply.pk]), {"apply": "1"})
+
+    assert {len(node.power_feeds) for node in reloaded(first).document.nodes} == {1}
+    assert task_titles(first) == before
+    text = job.proposal_text
+    assert [claim for claim in ("assuming two", Clause.TWO_CIRCUITS.value) if claim in text] == []
+    assert [row.title for row in PlanRow.objects.all() if assumes_power_feeds(row.document)] == []
+
+
+def task_titles(row):
+    plan = reloaded(row).document
+    return [task.title for task in change_plan(plan).tasks] if plan.has_tasks else []
