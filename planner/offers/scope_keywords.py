@@ -39,14 +39,16 @@ CONTRADICTED_BY: dict[Clause | None, str] = {
     Clause.NO_APPLICATIONS: r"^services: .*(application|data transfer|SQL|exchange|sharepoint)",
 }
 # A line that matches is named as an exception, which is true even if the keywords are mistaken.
-EXCEPTED_BY = CONTRADICTED_BY | {
+EXCEPTED_BY: dict[Clause | None, str] = {
+    Clause.NO_BACKUP: CONTRADICTED_BY[Clause.NO_BACKUP],
+    Clause.NO_DISPOSAL: CONTRADICTED_BY[Clause.NO_DISPOSAL],
+    Clause.NO_APPLICATIONS: CONTRADICTED_BY[Clause.NO_APPLICATIONS],
     Clause.NO_OPERATIONS: (
         rf"{CONTRADICTED_BY[Clause.NO_OPERATIONS]}|facilit(y|ies) management|"
         r"^(?!hardware: |licen|.*(hardware|vendor|manufacturer)).*support (agreement|contract)"
     ),
     Clause.NO_UPGRADES: rf"^services: {GUEST_UPGRADE}",
 }
-del EXCEPTED_BY[Clause.NO_MIGRATION]  # The scope decides that.
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,6 +12,7 @@ from planner.documents.content.document_info import Attempt
 from tests.change_plan.test_replication import replaced, today
 from tests.documents.proposal.test_promises import text_of
 from tests.support.purchases import answered
+from tests.support.requests import plan_text
 
 STEP = "create-new-vms"
 TIME = "2026-11-20T10:00"
@@ -46,7 +47,7 @@ def test_larger_row_gets_no_commands_that_would_create_its_running_vms():
 
     (step,) = steps_for_new_vms(plan)
 
-    assert "3 VMs" in text_of(step)
+    assert "3 additional VMs" in text_of(step)
     assert not step.commands
 
 
@@ -61,3 +62,7 @@ def test_step_is_open_unless_its_task_was_finished_before_it_existed(edition, op
     ]
 
     assert build_state(step_progress(plan, attempts)).open == open_steps
+
+
+def test_sheet_counts_only_the_running_vms_as_migrated():
+    assert "migrate 6 VMs" in plan_text(with_added_row())

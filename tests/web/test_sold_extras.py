@@ -1,14 +1,21 @@
 """A backup, a recovery host and new VMs in the order, and through the edits after an acceptance."""
 
+import json
+from dataclasses import replace
+
 import pytest
+from django.db.models import QuerySet
 
 from planner.change_plan import dated_tasks
 from planner.core.formatting import date
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.work import work_stages
+from planner.models import Release
+from planner.offers.sold_materials import NOT_SOLD
 from planner.services.documents.metadata import document_info
 from planner.services.offers.accepted import accepted_sale, has_empty_order
 from planner.services.offers.differences import design_is_as_ordered, differences
+from planner.services.offers.options import save_as_option
 from planner.services.plans.saving import create_plan
 from planner.services.project_schedule import project_schedule
 from planner.services.projects.design_changes import changed_designs
@@ -16,6 +23,7 @@ from tests.documents.proposal.test_whole_request import WITH_NEW_VM
 from tests.support.orders import Order
 from tests.support.projects import a_running_project, reloaded, save
 from tests.support.requests import (
+    SECOND_SITE,
     own_line,
     plan_text,
     prices_with,
@@ -151,3 +159,46 @@ def test_printed_sheet_dates_the_rehearsals_and_the_backup_system(offered):
     rehearsals = text.partition("has been rehearsed")[2][:250]
     assert f"{change.waves[0].starts_on.day} " in rehearsals
     assert " ".join(date(build.ends_on).split()) in text.partition("A backup system")[2][:200]
+
+
+def test_backup_software_that_is_billed_annually_stays_on_the_order_list(offered):
+    annual = own_line("yearly", "Veeam Data Platform")
+    order = offered(with_backup(request_for()), "backup_server", annual).accept()
+
+    assert sorted(line.quantity for line in listed(order, "backup")) == [1, 9]
+
+
+def test_backup_without_a_price_is_marked_and_not_in_the_heading(offered):
+    order = offered(with_backup(request_for())).accept()
+
+    assert [line.remark for line in listed(order, "backup")] == [NOT_SOLD] * 2
+    assert "backup" not in order.get("plan-documents-order").context["heading"]
+
+
+def test_order_from_an_earlier_version_hands_no_work_to_the_client(offered):
+    order = offered(with_second_site(request_for()), own_line("hardware", "DR server")).accept()
+    stored = json.loads(order.version.document)
+    del stored["published"]["describes_extras"]
+    QuerySet(Release).update(document=json.dumps(stored))  # The model's own manager refuses it.
+
+    assert project_schedule(reloaded(order.row)).dates.sold is None
+    assert "recovery" not in order.get("plan-documents-order").context["heading"]
+
+
+def test_host_that_was_sized_for_a_larger_option_gets_no_remark(team, alice):
+    small = with_second_site(request_for())
+    large = replace(small, recovery=(replace(SECOND_SITE, vms=("Web", "DB")),))
+    first = create_plan(team=team, plan=small, by=alice)
+    save_as_option(row=first, plan=large, version=1, by=alice, summary="")
+    order = Order(first, alice)
+    order.revise(prices=prices_with({"A": small, "B": large}, "recovery_host"))
+
+    assert not order.accept().get("plan-proposal-send").context["unpriced"]
+
+
+def test_marking_a_billed_vm_as_new_changes_the_order(offered, alice):
+    order = offered(request_for(vms="Web: 7 x 2/8/120; Print: 1 x 2/8/120")).accept()
+
+    save(order.row, alice, lambda plan: with_origins(plan, Print="new"))
+
+    assert not design_is_as_ordered(order.version, reloaded(order.row))

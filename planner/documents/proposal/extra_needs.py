@@ -1,9 +1,8 @@
 """Counts what an option needs besides its clusters: a backup, a recovery site and new VMs."""
 
-from planner.analysis.recovery import newly_replicated, replicated_vms
+from planner.analysis.recovery import replica_groups
 from planner.change_plan import change_plan
 from planner.core.backup import sells_backup
-from planner.core.baseline import renamed_baseline
 from planner.core.plan import Plan
 from planner.core.vm_origins import new_vm_count
 from planner.core.vms import total_load
@@ -27,14 +26,22 @@ def extra_needs(plan: Plan) -> dict[SidePurchase, int]:
 
 
 def vms_to_protect(plan: Plan) -> tuple[Vm, ...]:
-    """Return the VMs that get their first replica. Any others already have a recovery host."""
-    vms: list[Vm] = []
-    for _, cluster in clusters_of(plan):
-        if cluster.baseline:
-            vms += replicated_vms(newly_replicated(renamed_baseline(cluster), cluster))
-        elif not cluster.is_existing:
-            vms += replicated_vms(cluster)
-    return tuple(vms)
+    """Return the VMs that replicate to a site that has no recovery host yet."""
+    vms: dict[tuple[str, str], Vm] = {}
+    for name, cluster in clusters_of(plan):
+        if cluster.is_existing and not cluster.is_change:
+            continue
+        sites = (
+            {group.site_key for group in replica_groups(cluster.baseline)}
+            if cluster.baseline
+            else set()
+        )
+        for group in replica_groups(cluster):
+            # A group without a target may be at any site.
+            has_host = sites and (not group.site_key or not sites.isdisjoint(("", group.site_key)))
+            if not has_host:
+                vms |= {(name, vm.name): vm for vm in group.vms}
+    return tuple(vms.values())
 
 
 def _new_vms_without_task(plan: Plan) -> int:

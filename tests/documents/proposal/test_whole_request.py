@@ -9,13 +9,14 @@ from planner.analysis.backup_storage import backup_tb
 from planner.change_plan import change_plan
 from planner.core.baseline import start_change
 from planner.documents.build_steps import steps
+from planner.documents.proposal.english.side_purchases import extra_of
 from planner.documents.proposal.preparation import remarks
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.clauses import Clause
 from planner.offers.clusters import plan_of_clusters
 from planner.offers.purchases import purchases
 from planner.offers.schema import Scope
-from tests.change_plan.test_replication import replaced, today
+from tests.change_plan.test_replication import BOOKS, replaced, today, with_groups
 from tests.documents.corpus import sheets_of
 from tests.documents.proposal.test_promises import text_of
 from tests.support.offers import offer_for
@@ -87,9 +88,9 @@ def test_responsibilities_follow_the_prices():
         return len(duties.provider) - len(usual.provider), len(duties.client) - len(usual.client)
 
     assert [added(), added("new_vms"), added("new_vms", "recovery_setup")] == [
-        (1, 2),
-        (2, 1),
-        (3, 0),
+        (1, 3),
+        (2, 2),
+        (3, 1),
     ]
 
 
@@ -127,8 +128,8 @@ def test_new_vm_is_sized_and_licensed_but_joins_no_wave(job):
     assert bill_of_materials(plan) == bill_of_materials(existing)
     assert purchase_lines(plan)["new_vms"].quantity == {"A": 1}
     assert "SQL01" in text_of(step_named(plan, "create-new-vms"))
-    assert "You create one new VM" in solution(plan)
-    assert "We create one new VM" in solution(plan, "new_vms")
+    assert "You will create one new VM" in solution(plan)
+    assert "We will create one new VM" in solution(plan, "new_vms")
 
 
 def test_origin_means_nothing_in_a_new_cluster():
@@ -241,3 +242,77 @@ def test_sheet_lists_rehearsals_only_if_the_proposal_asks_for_them():
 
         assert ("Rehearses" in proposal_text(plan)) is is_asked
         assert ("rehearse" in text_of(*sheets_of(plan))) is is_asked
+
+
+@pytest.mark.parametrize("keys", ["A", "AB"])
+def test_no_placeholder_is_printed(keys):
+    assert re.findall(r"\{\w+\}", proposal_text(dict.fromkeys(keys, request_for()))) == []
+
+
+@pytest.mark.parametrize(
+    ("group", "name", "kind"),
+    [
+        ("services", "Disaster recovery setup and test", "recovery_setup"),
+        ("services", "Hyper-V Replica", "recovery_setup"),
+        ("services", "Disaster recovery workshop", None),
+        ("services", "Veeam Backup & Replication setup", None),
+        ("services", "Create 2 new VMs", "new_vms"),
+        ("services", "Deploy antivirus agent to all VMs", None),
+        ("yearly", "Veeam Data Platform", "backup_licenses"),
+        ("yearly", "Veeam Backup for Microsoft 365", None),
+        ("hardware", "Backup server for Veeam", "backup_server"),
+        ("hardware", "Rail kit for backup server", None),
+        ("hardware", "DR server R660", "recovery_host"),
+        ("hardware", "UPS for the DR host", None),
+    ],
+)
+def test_own_line_covers_only_what_it_names(group, name, kind):
+    assert extra_of(own_line(group, name)) == kind
+
+
+def test_further_replicas_at_the_same_site_need_no_second_host():
+    more = replace(BOOKS, vms=("Ledger", "Desk"))
+    elsewhere = replace(BOOKS, name="Desks", vms=("Desk",), target="Cellar")
+
+    assert "recovery_host" not in purchase_lines(with_groups(today(BOOKS), more))
+    assert "recovery_host" in purchase_lines(with_groups(today(BOOKS), BOOKS, elsewhere))
+
+
+def test_solution_says_who_provides_an_unpriced_backup_server():
+    plan = with_backup(request_for())
+
+    assert "You will provide the backup server" in solution(plan, "backup_licenses")
+    assert "You will provide" not in solution(plan, "backup_server", "backup_licenses")
+
+
+def test_clients_own_backups_name_the_cluster_that_has_none_of_ours():
+    plan = plan_of_clusters({"Main": with_backup(request_for()), "DMZ": request_for()})
+
+    assert "You will set up backups for DMZ" in proposal_text(plan)
+
+
+@pytest.mark.parametrize("is_change", [False, True])
+def test_recovery_site_has_one_owner_for_each_part(is_change):
+    plan = with_groups(today(), BOOKS) if is_change else with_second_site(request_for())
+
+    unsold = prepared(plan).proposal.offer
+    sold = prepared(plan, "recovery_host", "recovery_license").proposal.offer
+
+    assert any("host" in duty for duty in unsold.duties.client)
+    assert not any("host" in duty for duty in sold.duties.client)
+    assert not any("recovery" in text for text in sold.exclusions)
+    assert any("domain controller there" in text for text in sold.assumptions)
+
+
+def test_second_site_states_how_long_the_initial_replication_takes():
+    assert "initial replication takes about" in solution(with_second_site(request_for()))
+
+
+def test_off_site_copy_is_excluded_unless_a_line_sells_it():
+    plan, line = with_backup(request_for()), own_line("yearly", "Off-site cloud backup copy, 5 TB")
+
+    def is_excluded(*sold):
+        return any("off-site" in text for text in prepared(plan, *sold).proposal.offer.exclusions)
+
+    assert is_excluded()
+    assert not is_excluded(line)

@@ -9,6 +9,7 @@ from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.core.vm_origins import new_rows, new_vm_count, rows_of
 from planner.documents.content.blocks import Block, Definitions, Text
+from planner.documents.proposal.english.extra_work import BACKUP_GOODS, client_goods, unless_ordered
 from planner.documents.proposal.english.pieces import WORK
 from planner.documents.proposal.english.recovery import recovery_conditions
 from planner.documents.proposal.english.replication import replication
@@ -27,7 +28,7 @@ def other_items(proposal: Proposal) -> Iterator[Block]:
     rows = [
         ("Physical servers", _physical_servers(plan)),
         ("New VMs", _new_vms(offer, plan)),
-        *_backups(plan),
+        *_backups(offer, plan),
         ("Other items", _own_lines(offer)),
     ]
     if filled := tuple((label, text) for label, text in rows if text):
@@ -50,16 +51,21 @@ def _new_vms(offer: Offer, plan: Plan) -> str:
     who = "You" if "new_vms" in unpriced_purchases(offer, offer.best, plan) else "We"
     names = join_names((vm.name for cluster in clusters for vm in new_rows(cluster)), MAX_NAMES)
     vms = count_with_noun(count, "new VM") + (f" ({names})" if names else "")
-    return f"{who} create {vms}. Installing applications is included only if listed in the prices."
+    vms += unless_ordered(offer, offer.best, ["new_vms"]) if who == "You" else ""
+    return f"{who} will create {vms}. Applications are installed only if listed in the prices."
 
 
-def _backups(plan: Plan) -> Iterator[tuple[str, str]]:
+def _backups(offer: Offer, plan: Plan) -> Iterator[tuple[str, str]]:
+    goods = client_goods(offer, offer.best, plan, BACKUP_GOODS)
     for name, cluster in clusters_of(plan):
         if retention := sold_retention(cluster):
             text = (
-                f"We set up backups of all VMs and test a restore. A server outside the cluster "
-                f"keeps {retention}, for which we estimate {backup_tb(cluster):,} TB of storage."
+                "We will set up backups of all VMs and test a restore. A server outside the "
+                f"cluster will keep {retention}, for which we estimate {backup_tb(cluster):,} TB "
+                "of storage."
             )
+            if goods:
+                text += f" You will provide {goods}."
             yield f"Backup of {name}" if name else "Backup", text
 
 
