@@ -165,7 +165,7 @@ class Course:
         for returning in self._returnable.values():
             all_homes |= returning
         if site.is_clustered:
-            return fits(site.sizes(all_homes), state.host_rooms())
+            return fits(site.hosted_sizes(all_homes), state.host_rooms())
         vms = by_key((host, vm) for vm, host in all_homes.items())
         filled = {move.target for move in emptying.moves} & set(homes.values())
         has_room = all(sum(site.sizes(vms[host])) <= site.host_rooms[host] for host in filled)

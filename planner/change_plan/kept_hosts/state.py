@@ -7,7 +7,7 @@ from typing import NamedTuple
 from planner.analysis.placement.model import PARTS_OF_A_GIB
 from planner.change_plan.domain_outages import TEMPORARY_CONTROLLER_GIB
 from planner.change_plan.kept_hosts.fit import fits, placed, survives_failure
-from planner.change_plan.kept_hosts.site import Site
+from planner.change_plan.kept_hosts.site import NO_HOST, Site
 from planner.change_plan.kept_hosts.work import HostMove
 from planner.change_plan.new_cluster.moves import VmMove
 from planner.change_plan.new_cluster.old_hosts import cause_via
@@ -79,10 +79,11 @@ class State:
         rooms = self.host_rooms(without)
         if not self.site.is_clustered or len(rooms) < 2:
             return False
-        used = sum(self.host_rooms()) - sum(self._free.values()) - sum(self.site.sizes(leaving))
+        freed = sum(self.site.hosted_sizes(leaving))
+        used = sum(self.host_rooms()) - sum(self._free.values()) - freed
         if used > sum(rooms) - max(rooms):
             return False
-        sizes = self.site.sizes(vm for vm in self.waiting if vm not in leaving)
+        sizes = self.site.hosted_sizes(vm for vm in self.waiting if vm not in leaving)
         return survives_failure(sizes, rooms)
 
     def emptying(self, host: str) -> Emptying | None:
@@ -122,9 +123,11 @@ class State:
 
     def _arrive(self, vm: str, host: str) -> None:
         self.waiting[vm] = host
-        self._loads[host][vm] = self.site.memory[vm]
-        self._free[host] -= self.site.memory[vm]
+        if host != NO_HOST:
+            self._loads[host][vm] = self.site.memory[vm]
+            self._free[host] -= self.site.memory[vm]
 
     def _leave(self, vm: str) -> None:
         host = self.waiting.pop(vm)
-        self._free[host] += self._loads[host].pop(vm)
+        if host != NO_HOST:
+            self._free[host] += self._loads[host].pop(vm)

@@ -64,6 +64,7 @@ def as_vm(vm: SourceVm, name: str, context: PlanContext) -> Vm:
         disks=_disks(vm, context),
         shares_disks=any(disk.shared for disk in vm.disks) or None,
         nics=tuple(_nic(nic, position, context) for position, nic in enumerate(vm.nics, 1)),
+        origin="physical" if "physical" in vm.traits else None,
     )
 
 
