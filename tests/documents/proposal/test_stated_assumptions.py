@@ -131,3 +131,10 @@ def test_new_array_is_a_main_point_if_the_volumes_are_too_full(free):
 
     main_points = [row for row in table.rows if any(cell.tone for cell in row)]
     assert "new storage array" in text_of(*main_points[:3])
+
+
+def test_requirement_that_is_met_except_for_the_array_says_so():
+    pool = replace(request_for("new_cluster", storage="S2D"), requirements=(REDUNDANCY,))
+
+    assert "storage array" in chapters(on_client_switches())["Your requirements"]
+    assert "storage array" not in chapters(pool)["Your requirements"]
