@@ -5,6 +5,7 @@ from typing import NamedTuple
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
 
+BACKUP_FIELDS = ("backup_days", "backup_months", "backup_change_percent")  # of ``Operations``
 USUAL_CHANGE_PERCENT = 5
 
 

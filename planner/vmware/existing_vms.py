@@ -8,6 +8,7 @@ from planner.core.appliance_names import WITH_VMWARE, is_appliance
 from planner.core.plan import Plan, with_migration
 from planner.core.references import reference_faults
 from planner.core.renaming import remove_references
+from planner.core.vm_origins import rows_of
 from planner.importers.vms.import_history import ImportedVm
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.importers.vms.merge import MergeResult, merge_inventory, vm_keys
@@ -113,8 +114,8 @@ def without_other_vms(result: MergeResult) -> MergeResult:
     Named rows that were marked as physical or new stay, because no list of VMs has them.
     """
     imported_names = {line.name for line in result.lines}
-    others = {vm.name for vm in result.plan.vms if vm.origin not in ("physical", "new")}
-    others = (others | {vm.name for vm in rows_from_totals(result.plan)}) - imported_names
+    kept = set(rows_of(result.plan, "physical", "new")) - set(rows_from_totals(result.plan))
+    others = {vm.name for vm in result.plan.vms if vm not in kept} - imported_names
     remaining_imports = tuple(
         imported_vm for imported_vm in result.import_history if imported_vm.name not in others
     )

@@ -7,8 +7,9 @@ from functools import cached_property
 from planner.analysis.capacity.owned_licenses import divide_licenses
 from planner.core.plan import Plan
 from planner.core.price_list import ListedPrice
+from planner.core.vm_origins import rows_of
 from planner.importers.server_list import ServerOffer
-from planner.importers.vms.inventory import SourceHost
+from planner.importers.vms.inventory import SourceHost, SourceVm
 from planner.schema import Node, Processor, Storage
 from planner.sizing.alternatives import Alternative, SizedByUse, alternatives, sizes_by_use
 from planner.sizing.counted_vms import CountedVms
@@ -186,11 +187,24 @@ class MoveOverview:
         return next(iter(self.server_comparison.choices), None) if self.server_comparison else None
 
     @cached_property
+    def migrated(self) -> tuple[SourceVm, ...]:
+        """Return the plan's VMs without the new ones, and with the physical servers marked."""
+        new = {vm.name for vm in rows_of(self.plan, "new")}
+        physical = {vm.name for vm in rows_of(self.plan, "physical")}
+        rows = []
+        for row in self.existing.counted:
+            if row.name in physical and "physical" not in row.traits:
+                rows.append(replace(row, traits=(*row.traits, "physical")))
+            elif row.name not in new:
+                rows.append(row)
+        return tuple(rows)
+
+    @cached_property
     def blocked(self) -> int:
         """Return the number of VMs that are blocked by a migration issue."""
         return sum(
             issue.vms
-            for issue in summarize_obstacles(self.existing.counted)
+            for issue in summarize_obstacles(self.migrated)
             if issue.obstacle.level is ObstacleLevel.BLOCKED
         )
 
@@ -215,7 +229,7 @@ class MoveOverview:
 
         A few VMs, such as VMware's own appliances, are expected to stay.
         """
-        moved = sum(vm.count for vm in self.existing.counted)
+        moved = sum(vm.count for vm in self.migrated)
         remaining_vms = sum(host.vms or 0 for host in self.hosts) - moved
         return remaining_vms if remaining_vms > max(FEW_VMS, FEW_SHARE * moved) else 0
 

@@ -17,6 +17,7 @@ from planner.core.renaming import without_broken_references
 from planner.core.structure import UNSET, shape_of
 from planner.core.vms import vm_by_name
 from planner.designer.assumptions import assume
+from planner.designer.questions.backup import with_backup
 from planner.designer.running_cluster import without_client_hardware
 from planner.schema import Vm
 
@@ -29,6 +30,8 @@ def with_title(plan: Plan, answers: Answers) -> Plan:
 
 
 def with_scenario(plan: Plan, answers: Answers) -> Plan:
+    if answers.scenario == "existing_cluster" and not plan.is_existing:
+        plan = with_backup(plan, replace(answers, backup=None))  # It was never installed.
     plan = replace(plan, scenario=answers.scenario)
     return plan if plan.is_existing else without_client_hardware(plan)
 

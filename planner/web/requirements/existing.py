@@ -137,7 +137,7 @@ def _render_page(
 ) -> HttpResponse:
     overview, stored_data = overview_of(opened)
     inventory = stored_data.inventory
-    vms = overview.existing.counted
+    vms = overview.migrated
     context = {
         **page_context(opened, overview),
         **_scope_context(overview, stored_data),
@@ -163,7 +163,7 @@ def _scope_context(overview: MoveOverview, stored_data: StoredMove) -> dict[str,
     existing = overview.existing
     inventory = stored_data.inventory
     count_by_readiness = Counter[str]()
-    for vm in existing.counted:
+    for vm in overview.migrated:
         count_by_readiness[_readiness(vm)] += vm.count
     # Powered-off VMs are listed whether they are included or not.
     powered_off = [vm for vm in existing.counted if vm.power == "off"] or existing.off
@@ -202,7 +202,7 @@ def _readiness(vm: SourceVm) -> str:
 
 
 def _obstacles(overview: MoveOverview, settings: MoveSettings) -> Iterator[ShownObstacle]:
-    for obstacle in summarize_obstacles(overview.existing.counted):
+    for obstacle in summarize_obstacles(overview.migrated):
         yield ShownObstacle(
             obstacle, LEVELS[obstacle.obstacle.level], settings.owners.get(obstacle.slug, "")
         )
