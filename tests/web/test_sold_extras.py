@@ -24,9 +24,11 @@ from tests.support.orders import Order
 from tests.support.projects import a_running_project, reloaded, save
 from tests.support.requests import (
     SECOND_SITE,
+    chapters,
     own_line,
     plan_text,
     prices_with,
+    purchase_lines,
     request_for,
     with_backup,
     with_origins,
@@ -196,9 +198,31 @@ def test_host_that_was_sized_for_a_larger_option_gets_no_remark(team, alice):
     assert not order.accept().get("plan-proposal-send").context["unpriced"]
 
 
-def test_marking_a_billed_vm_as_new_changes_the_order(offered, alice):
-    order = offered(request_for(vms="Web: 7 x 2/8/120; Print: 1 x 2/8/120")).accept()
+@pytest.mark.parametrize(("before", "after"), [("existing", "new"), ("new", "existing")])
+def test_other_vms_to_migrate_change_the_order(offered, alice, before, after):
+    plan = request_for(vms="Web: 7 x 2/8/120; Print: 1 x 2/8/120")
+    order = offered(with_origins(plan, Print=before)).accept()
 
-    save(order.row, alice, lambda plan: with_origins(plan, Print="new"))
+    save(order.row, alice, lambda plan: with_origins(plan, Print=after))
 
     assert not design_is_as_ordered(order.version, reloaded(order.row))
+
+
+def test_recovery_host_with_a_price_of_0_is_the_clients(offered):
+    plan = with_second_site(request_for())
+    free = replace(purchase_lines(plan)["recovery_host"], unit_price_cents=0)
+    order = offered(plan, free).accept()
+
+    assert listed(order, "recovery host") == []
+    assert stands(order)
+    assert "You will provide the recovery host" in chapters(plan, free)[""]
+    assert "one recovery host" not in chapters(plan, free)[""]
+
+
+@pytest.mark.parametrize(("unit", "count"), [("month", 1), ("user", 0)])
+def test_send_points_out_a_number_of_months_in_a_monthly_line(offered, unit, count):
+    line = own_line("yearly", "Managed service", period="month", unit=unit, quantity={"A": 36})
+
+    checks = offered(request_for(), line).get("plan-proposal-send").context["mismatches"]
+
+    assert sum(line.name in check.text for check in checks) == count

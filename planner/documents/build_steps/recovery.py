@@ -206,7 +206,7 @@ def prepare_replica(plan: Plan) -> Step:
             "In Failover Cluster Manager, add the Hyper-V Replica Broker role to this cluster, "
             "with an IP address and a name of up to 15 characters. Have it accept replication from "
             "the recovery site, and store the replicas on cluster storage.",
-            "If the recovery host is new, install Windows Server and Hyper-V on it first.",
+            "Install Windows Server and Hyper-V on the recovery host, unless it has them.",
             "If the recovery site has a cluster, give it a broker too. If it has a single host, "
             "enable replication in that host's Hyper-V settings instead.",
             f"Enable the Hyper-V Replica {protocol} Listener firewall rule at both sites.",

@@ -262,6 +262,9 @@ def test_no_placeholder_is_printed(keys):
         ("yearly", "Veeam Backup for Microsoft 365", None),
         ("hardware", "Backup server for Veeam", "backup_server"),
         ("hardware", "Rail kit for backup server", None),
+        ("hardware", "Backup server rail kit", None),
+        ("services", "Deploy VM templates", None),
+        ("services", "Hyper-V Replica training", None),
         ("hardware", "DR server R660", "recovery_host"),
         ("hardware", "UPS for the DR host", None),
     ],
@@ -316,3 +319,10 @@ def test_off_site_copy_is_excluded_unless_a_line_sells_it():
 
     assert is_excluded()
     assert not is_excluded(line)
+
+
+def test_domain_controller_that_is_sold_is_not_the_clients_to_provide():
+    line = own_line("hardware", "Small server", supplies="domain_controller")
+
+    assert "with a domain controller outside" in proposal_text(request_for())
+    assert "domain controller outside" not in chapters(request_for(), line)["Assumptions and terms"]

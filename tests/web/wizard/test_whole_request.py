@@ -17,8 +17,10 @@ from tests.documents.proposal.test_stated_assumptions import (
     on_client_switches,
     with_feeds,
 )
+from tests.support.orders import Order
 from tests.support.previews import confirm
 from tests.support.projects import a_running_project, reloaded, save
+from tests.support.purchases import answered
 from tests.support.requests import prepared, request_for, with_origins
 from tests.web.wizard.pages import open_step
 
@@ -119,13 +121,17 @@ def test_physical_servers_replace_the_totals_only_if_asked_to(web, team, alice, 
     assert sum(vm.count for vm in reloaded(row).document.vms) == count
 
 
-def test_list_that_replaces_the_vms_keeps_those_that_it_cannot_know(web, team, alice):
-    row = create_plan(team=team, plan=with_origins(request_for(), DB="new"), by=alice)
+def replace_vms(web, row):
     url = reverse("plan-requirements-import", args=[row.code], query={"from": "workload"})
     rows = "Name,vCPUs,Memory (GiB),Disks (GiB)\nWEB01,2,8,80"
     review = web.post(url, {"rows": rows}, follow=True).request["PATH_INFO"]
-
     web.post(review, {"version": row.version})
+
+
+def test_list_that_replaces_the_vms_keeps_those_that_it_cannot_know(web, team, alice):
+    row = create_plan(team=team, plan=with_origins(request_for(), DB="new"), by=alice)
+
+    replace_vms(web, row)
 
     assert {vm.name for vm in reloaded(row).document.vms} == {"DB", "WEB01"}
 
@@ -182,11 +188,61 @@ def test_power_supplies_of_new_hardware_stay_a_choice_of_each_option(alice, powe
     assert {node.power_feeds for node in reloaded(power_options[1]).document.nodes} == {("A", "B")}
 
 
-def test_new_totals_keep_the_rows_that_are_new(web, team, alice):
-    row = create_plan(team=team, plan=with_origins(request_for(), DB="new"), by=alice)
+@pytest.mark.parametrize(
+    ("job", "origins", "rows"),
+    [
+        ("hyper_v_migration", {"DB": "new"}, [(8, None), (2, "new")]),
+        ("hyper_v_migration", {"DB": "physical"}, [(8, None), (2, "physical")]),
+        ("hyper_v_migration", {"Web": "physical", "DB": "physical"}, [(8, "physical")]),
+        ("new_cluster", {"DB": "new"}, [(8, None)]),
+    ],
+)
+def test_totals_keep_the_rows_that_they_do_not_describe(web, team, alice, job, origins, rows):
+    row = create_plan(team=team, plan=with_origins(request_for(job), **origins), by=alice)
 
     open_step(web, row, "workload").apply(
         entry="totals", total_vms="8", total_memory="64", total_disk="800"
     )
 
-    assert [(vm.count, vm.origin) for vm in reloaded(row).document.vms] == [(8, None), (2, "new")]
+    plan = reloaded(row).document
+    assert [(vm.count, vm.origin) for vm in plan.vms] == rows
+    assert [is_assumed(plan, "vms", vm.name, "vcpus") for vm in plan.vms] == [True, False][
+        : len(rows)
+    ]
+
+
+def test_imported_physical_servers_outlast_a_list_of_vms(web, team, alice):
+    row = create_plan(team=team, plan=request_for(), by=alice)
+    url = reverse("plan-requirements-physical", args=[row.code])
+    confirm(web, web.post(url, {"rows": SERVERS, "version": row.version}))
+
+    replace_vms(web, reloaded(row))
+
+    origins = {vm.name: vm.origin for vm in reloaded(row).document.vms}
+    assert origins == {"fs1": "physical", "app1": "physical", "WEB01": None}
+
+
+def test_current_environment_counts_only_what_exists(web, team, alice):
+    plan = with_origins(request_for(), Web="new", DB="physical")
+    row = create_plan(team=team, plan=plan, by=alice)
+
+    context = web.get(reverse("plan-requirements-existing", args=[row.code])).context
+
+    assert context["vms"] == 2
+    assert [shown.found.slug for shown in context["obstacles"]] == ["physical"]
+
+
+def test_cluster_that_turns_out_to_exist_has_no_backup_of_ours():
+    plan = answered(request_for(backup="supplied"), scenario="existing_cluster")
+
+    assert backup_of(plan) == (None, None, None)
+
+
+def test_send_points_out_a_migration_of_only_new_vms(team, alice):
+    def warnings(**origins):
+        row = create_plan(team=team, plan=with_origins(request_for(), **origins), by=alice)
+        checks = Order(row, alice).get("plan-proposal-send").context["mismatches"]
+        return [check for check in checks if check.url.endswith("/workload/")]
+
+    assert len(warnings(Web="new", DB="new")) == 1
+    assert warnings(DB="new") == []

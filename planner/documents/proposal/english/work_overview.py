@@ -112,7 +112,7 @@ def _sold_devices(offer: Offer, key: str) -> Iterator[str]:
     for line in offer.prices or ():
         if line.piece and not line.is_extra and line not in provided:
             counts[line.piece.kind] += round(line.quantity.get(key, 0))
-        elif line.supplies and not line.is_extra:
+        elif line.supplies and not line.is_extra and line not in provided:
             counts[line.supplies] += round(line.quantity.get(key, 0))
     if counts["server"]:
         yield count_with_noun(counts["server"], "server")
