@@ -1,5 +1,6 @@
 """Puts a mark into every name and free text of a plan, to see where they end up."""
 
+import re
 from dataclasses import is_dataclass, replace
 from typing import Literal, get_args, get_origin
 
@@ -27,7 +28,9 @@ def marked(plan):
 
 
 def lines_with_mark(text):
-    return [line.strip() for line in text.splitlines() if MARK in line.casefold()]
+    """Ignore a form's CSRF token, which is random and so can contain the mark."""
+    lines = re.sub(r'name="csrfmiddlewaretoken" value="\w+"', "", text).splitlines()
+    return [line.strip() for line in lines if MARK in line.casefold()]
 
 
 def _with_mark(text):
