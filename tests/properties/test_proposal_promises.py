@@ -11,6 +11,8 @@ from planner.analysis.failures.components import components_of
 from planner.analysis.failures.effects import OUTAGE, RANKS, UNNOTICED
 from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.analysis.placement.drain import drain_node
+from planner.core.assumptions import assumed_places, confirm
+from planner.core.guessed_hardware import assumes_client_feeds
 from planner.core.paths import with_value
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.failures import SUBJECTS
@@ -37,7 +39,12 @@ def proposal_for(plan):
 
 
 def simulate_all(plan, *subjects):
-    """Yield the result of every failure that a proposal lists under one of the ``subjects``."""
+    """Yield the result of every failure that a proposal lists under one of the ``subjects``.
+
+    Two power feeds count as confirmed wherever the proposal states them as an assumption.
+    """
+    if assumes_client_feeds(plan):
+        plan = confirm(plan, {place for place in assumed_places(plan) if "power_feeds" in place})
     cache = SharedResults(plan)
     for component in components_of(plan):
         if SUBJECTS[component.kind] in subjects:

@@ -40,7 +40,10 @@ def test_recovery_elsewhere_is_met_only_with_systems_that_the_price_does_not_inc
     found = whole(sections(replace(PLAN, recovery=(group,), requirements=asked)))
 
     assert "(target: Clinic)" in found
-    assert "Disaster recovery systems, licenses, links, setup and tests not listed" in found
+    if method == "hyper_v_replica":
+        assert "You will provide the recovery host" in found
+    else:
+        assert "Disaster recovery systems, licenses, links, setup and tests not listed" in found
     assert "VMs start at the recovery site" not in found
 
 

@@ -107,13 +107,13 @@ def test_copy_for_another_client_sells_everything():
     ("owned", "unconfirmed", "goals"),
     [
         ((), set(), {Clause.FAILOVER.value, Clause.MAINTENANCE.value, Clause.GROWTH.value}),
-        ((ARRAYS,), {"controller", "power"}, {Clause.FAILOVER.value, Clause.MAINTENANCE.value}),
+        ((ARRAYS,), {"controller"}, {Clause.FAILOVER.value, Clause.MAINTENANCE.value}),
         (
             (SWITCHES,),
-            {"switch", "power"},
+            {"switch"},
             {Clause.FAILOVER.value, Clause.MAINTENANCE.value, Clause.GROWTH.value},
         ),
-        ((SERVERS,), {"connection", "switch", "power", "server"}, set()),
+        ((SERVERS,), {"connection", "switch", "server"}, set()),
     ],
 )
 def test_nothing_is_promised_on_guessed_hardware(owned, unconfirmed, goals):

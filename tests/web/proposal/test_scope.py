@@ -45,8 +45,11 @@ def test_words_in_prices_prompt_a_warning_and_only_checkboxes_change_the_scope(w
     add_lines(row, alice, BACKUP, MOVE)
 
     offer = printed(row, alice).offer
-    assert (offer.duties, offer.exclusions) == (before.duties, before.exclusions)
-    assert web.get(send).text.count("Check the scope") == 2
+    assert (offer.duties, len(offer.exclusions)) == (before.duties, len(before.exclusions))
+    (excepted,) = set(offer.exclusions) - set(before.exclusions)
+    assert excepted.startswith(Clause.NO_BACKUP.value)
+    assert "Veeam" in excepted
+    assert web.get(send).text.count("Check the scope") == 1
 
     edit(web, row, {"migrates": "on", "standard_exclusions": ["NO_UPGRADES"], "exclusions": "Fax"})
 
