@@ -105,6 +105,10 @@ def _task_positions(change: ChangePlan, all_steps: Sequence[Step]) -> Iterator[t
 
 def _place(task: Task, all_steps: Sequence[Step], positions: Sequence[int]) -> str:
     """Name a task's steps. Those that lead up to a wave include its procedure."""
+    later = [position for position in positions if all_steps[position].sold_as]
+    if later and task.kind == "move_vms":
+        own = step_numbers(all_steps, [position for position in positions if position not in later])
+        return f"{own}, then {step_numbers(all_steps, later)} after its window"
     preparation = list(takewhile(lambda position: not all_steps[position].task_key, positions))
     if not preparation or task.kind == "move_vms":
         return step_numbers(all_steps, positions)

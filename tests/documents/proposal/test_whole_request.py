@@ -326,3 +326,10 @@ def test_domain_controller_that_is_sold_is_not_the_clients_to_provide():
 
     assert "with a domain controller outside" in proposal_text(request_for())
     assert "domain controller outside" not in chapters(request_for(), line)["Assumptions and terms"]
+
+
+def test_order_of_work_keeps_the_second_site_out_of_the_last_wave():
+    plan = with_second_site(request_for())
+    first, last = (step_named(plan, key).number for key in ("prepare-replica", "test-recovery"))
+
+    assert f"steps {first} to {last} after its window" in plan_text(plan)
