@@ -138,6 +138,7 @@ def test_recovery_host_is_ordered_only_if_it_was_priced(offered, alice, sold):
         ((), ["The client"] * 2),
         (("new_vms",), ["The engineer", "The client"]),
         (("recovery_setup",), ["The client", "The engineer"]),
+        ((own_line("services", "Create the new VM and configure DR"),), ["The engineer"] * 2),
     ],
 )
 def test_steps_say_whose_work_they_are(offered, sold, owners):

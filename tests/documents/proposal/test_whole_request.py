@@ -92,6 +92,7 @@ def test_responsibilities_follow_the_prices():
         (2, 2),
         (3, 1),
     ]
+    assert added(own_line("services", "Create the new VM and configure DR")) == (3, 1)
 
 
 def test_second_site_of_another_option_is_described_too():

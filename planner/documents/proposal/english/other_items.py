@@ -9,11 +9,15 @@ from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.core.vm_origins import new_rows, new_vm_count, rows_of
 from planner.documents.content.blocks import Block, Definitions, Text
-from planner.documents.proposal.english.extra_work import BACKUP_GOODS, client_goods, unless_ordered
+from planner.documents.proposal.english.extra_work import (
+    BACKUP_GOODS,
+    client_goods,
+    unless_ordered,
+    unsold_extras,
+)
 from planner.documents.proposal.english.pieces import WORK
 from planner.documents.proposal.english.recovery import recovery_conditions
 from planner.documents.proposal.english.replication import replication
-from planner.documents.proposal.english.side_purchases import unpriced_purchases
 from planner.documents.proposal.english.words import count_with_noun, options_named
 from planner.documents.proposal.proposal import Proposal
 from planner.offers.clusters import clusters_of
@@ -48,11 +52,13 @@ def _new_vms(offer: Offer, plan: Plan) -> str:
     count = sum(map(new_vm_count, clusters))
     if not count:
         return ""
-    who = "You" if "new_vms" in unpriced_purchases(offer, offer.best, plan) else "We"
     names = join_names((vm.name for cluster in clusters for vm in new_rows(cluster)), MAX_NAMES)
     vms = count_with_noun(count, "new VM") + (f" ({names})" if names else "")
-    vms += unless_ordered(offer, offer.best, ["new_vms"]) if who == "You" else ""
-    return f"{who} will create {vms}. Applications are installed only if listed in the prices."
+    if "new_vms" in unsold_extras(offer, offer.best, plan):
+        duty = f"You will create {vms}{unless_ordered(offer, offer.best, ['new_vms'])}"
+    else:
+        duty = f"We will create {vms}"
+    return f"{duty}. Applications are installed only if listed in the prices."
 
 
 def _backups(offer: Offer, plan: Plan) -> Iterator[tuple[str, str]]:
@@ -91,7 +97,7 @@ def second_site(proposal: Proposal) -> Iterator[Block]:
 
 def _recovery(proposal: Proposal, key: str, options: str) -> tuple[Block, ...]:
     plan = proposal.plans[key]
-    is_our_work = "recovery_setup" not in unpriced_purchases(proposal.offer, key, plan)
+    is_our_work = "recovery_setup" not in unsold_extras(proposal.offer, key, plan)
     blocks: list[Block] = []
     for name, cluster in clusters_of(plan):
         if cluster.is_existing:
