@@ -11,7 +11,7 @@ from planner.core.formatting import date
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.work import work_stages
 from planner.models import Release
-from planner.offers.sold_materials import NOT_SOLD
+from planner.offers.sold_materials import NOT_ORDERED, NOT_SOLD
 from planner.services.documents.metadata import document_info
 from planner.services.offers.accepted import accepted_sale, has_empty_order
 from planner.services.offers.differences import design_is_as_ordered, differences
@@ -89,6 +89,7 @@ def test_adding_a_backup_changes_the_order(offered, alice, job):
     save(order.row, alice, with_backup)
 
     assert not stands(order)
+    assert [line.remark for line in listed(order, "backup")] == [NOT_ORDERED] * 2
 
 
 @pytest.mark.parametrize("retention", [{"days": 90}, {"months": 0}, {"days": None, "months": None}])
