@@ -210,7 +210,7 @@ def test_other_vms_to_migrate_change_the_order(offered, alice, before, after):
     assert not design_is_as_ordered(order.version, reloaded(order.row))
 
 
-def test_recovery_host_with_a_price_of_0_is_the_clients(offered):
+def test_recovery_host_with_a_price_of_0_is_the_clients(offered, alice):
     plan = with_second_site(request_for())
     free = replace(purchase_lines(plan)["recovery_host"], unit_price_cents=0)
     order = offered(plan, free).accept()
@@ -219,6 +219,10 @@ def test_recovery_host_with_a_price_of_0_is_the_clients(offered):
     assert stands(order)
     assert "You will provide the recovery host" in chapters(plan, free)[""]
     assert "one recovery host" not in chapters(plan, free)[""]
+
+    save(order.row, alice, lambda _: request_for())
+    assert design_is_as_ordered(order.version, reloaded(order.row))
+    assert not list(sale_of(order).differences())
 
 
 @pytest.mark.parametrize(("unit", "count"), [("month", 1), ("user", 0)])
