@@ -293,6 +293,7 @@ def test_clients_own_backups_name_the_cluster_that_has_none_of_ours():
     plan = plan_of_clusters({"Main": with_backup(request_for()), "DMZ": request_for()})
 
     assert "You will set up backups for DMZ" in proposal_text(plan)
+    assert "The backups let you" not in proposal_text({"A": plan, "B": plan})
 
 
 @pytest.mark.parametrize("is_change", [False, True])
