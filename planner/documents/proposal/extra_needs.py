@@ -31,17 +31,19 @@ def vms_to_protect(plan: Plan) -> tuple[Vm, ...]:
     for name, cluster in clusters_of(plan):
         if cluster.is_existing and not cluster.is_change:
             continue
-        sites = (
-            {group.site_key for group in replica_groups(cluster.baseline)}
-            if cluster.baseline
-            else set()
-        )
+        groups_today = replica_groups(cluster.baseline) if cluster.baseline else []
+        sites = {group.site_key for group in groups_today}
         for group in replica_groups(cluster):
-            # A group without a target may be at any site.
-            has_host = sites and (not group.site_key or not sites.isdisjoint(("", group.site_key)))
-            if not has_host:
+            if not _has_host(group.site_key, sites):
                 vms |= {(name, vm.name): vm for vm in group.vms}
     return tuple(vms.values())
+
+
+def _has_host(site: str, sites_today: set[str]) -> bool:
+    """Return whether VMs already replicate to a site. An unnamed site may be any of them."""
+    if not site:
+        return bool(sites_today)
+    return site in sites_today or "" in sites_today
 
 
 def _new_vms_without_task(plan: Plan) -> int:
