@@ -136,5 +136,5 @@ def test_new_array_is_a_main_point_if_the_volumes_are_too_full(free):
 def test_requirement_that_is_met_except_for_the_array_says_so():
     pool = replace(request_for("new_cluster", storage="S2D"), requirements=(REDUNDANCY,))
 
-    assert "storage array" in chapters(on_client_switches())["Your requirements"]
-    assert "storage array" not in chapters(pool)["Your requirements"]
+    assert "entire storage" in chapters(on_client_switches())["Your requirements"]
+    assert "entire storage" not in chapters(pool)["Your requirements"]

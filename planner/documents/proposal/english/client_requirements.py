@@ -150,7 +150,7 @@ def _explain_failure(answered: AnsweredRequirement, failure: FailureResult, fact
         text = describe_user_impact(outcome, facts, at_worst=True)
     text += _site_conditions(answered, facts)
     if measure == "redundancy" and is_met and _depends_on_one_array(facts):
-        text += ". This does not cover the loss of the entire storage array"
+        text += ". This does not cover the loss of the entire storage"
     if measure == "site_failure" and is_met and facts.site_loss and not facts.site_loss.fits:
         text += ", but the planned growth would require more capacity"
     return text
