@@ -69,16 +69,23 @@
   form.addEventListener("htmx:beforeRequest", () => { outdated = false; });
 
   // Opening a fix checks the answers too, so a live check that is still due would only close it.
-  let isCheckedByFix = false;
-  form.addEventListener("input", () => { isCheckedByFix = false; });
+  let skipsDueCheck = false;
+  form.addEventListener("input", () => { skipsDueCheck = false; });
   document.addEventListener("htmx:beforeRequest", ({ target }) => {
     if (target.name === "fix") {
-      isCheckedByFix = true;
+      skipsDueCheck = true;
       outdated = false;
     }
   });
+  // A check that arrives after the save would answer for a different plan than the page shows.
+  form.addEventListener("submit", ({ submitter }) => {
+    if (submitter?.name !== "check") {
+      skipsDueCheck = true;
+      window.htmx.trigger(form, "htmx:abort");
+    }
+  });
   form.addEventListener("htmx:confirm", (event) => {
-    if (isCheckedByFix && event.target === form) {
+    if (skipsDueCheck && event.target === form) {
       event.preventDefault();
     }
   });

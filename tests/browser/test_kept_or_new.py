@@ -46,3 +46,24 @@ def test_new_array_is_not_asked_for_its_free_space(page, alice, row):
     expect(free_space).to_be_hidden()
     press(page, next_button(page))
     assert [device.name for device in retired_devices(now(row))] == ["SAN01"]
+
+
+def test_next_button_cancels_a_live_check_that_is_still_due(scripted, alice, row):
+    def stay_on_page(route):
+        posts.append("hx-request" in route.request.headers)
+        route.fulfill(status=204)
+
+    posts = []
+    sign_in(scripted, alice.email, f"/plans/{row.code}/wizard/storage/")
+    scripted.wait_for_load_state("networkidle")
+    scripted.route("**/wizard/storage/**", stay_on_page)
+
+    next_button(scripted).evaluate(
+        """(button) => {
+            button.form.dispatchEvent(new Event("input"));
+            button.click();
+        }"""
+    )
+    scripted.wait_for_timeout(600)
+
+    assert posts == [False]
