@@ -88,6 +88,12 @@ def is_client_hardware(plan: Plan, device: Device) -> bool:
     return plan.is_existing if device.owned is None else device.owned
 
 
+def is_in_place(plan: Plan, device: Device) -> bool:
+    """Like ``is_client_hardware``, but a cluster that is being upgraded need not say so either."""
+    is_upgraded = plan.cluster.upgrade_from is not None and device.owned is None
+    return is_upgraded or is_client_hardware(plan, device)
+
+
 def retired_devices(plan: Plan) -> tuple[Device, ...]:
     """Return the baseline's devices that the change removes or replaces."""
     if plan.baseline is None:

@@ -8,6 +8,7 @@ from planner.core.assumptions import is_assumed
 from planner.core.derived_values import default_iqn
 from planner.core.host_ports import uses_weights
 from planner.core.labels import version_name
+from planner.core.paths import with_value
 from planner.core.plan import Plan
 from planner.core.traffic_classes import has_roce
 from planner.documents.build_steps.features import initiators
@@ -58,6 +59,8 @@ def install_node(change: Transition, *, is_new: bool) -> Iterator[Step]:
     """Yield the steps from Windows Setup until the node is ready to join."""
     node = change.new_node
     alone = fresh_node(change)
+    if is_new and not change.overview.keeps_hosts:  # After its task, it counts as the client's.
+        alone = with_value(alone, "nodes/*/owned", False)
     notes = installation_notes(alone, is_new=is_new)
     # Nothing has to be read from a cluster that the same plan has built.
     has_recorded_values = not change.overview.keeps_hosts

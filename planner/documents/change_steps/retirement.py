@@ -7,6 +7,7 @@ from planner.change_plan.work import RetireCluster
 from planner.core.formatting import and_list, gib, join_names
 from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import block, literal
+from planner.documents.build_steps.erasure import erasure_caution
 from planner.documents.build_steps.hyper_v_migration import (
     OUTSIDE_CONTROLLER,
     RETIRE_HOSTS,
@@ -197,7 +198,7 @@ def _erase(work: RetireCluster, new: Plan, *, keeps_versions: bool) -> Step:
         DESK,
         key="erase-equipment",
         how=(
-            Caution("Erasing is final, and wipes any LUN that a server can still reach."),
+            erasure_caution("It cannot be undone."),
             "Unplug the old nodes' network and storage cables. Then erase their drives, and reset "
             "their BMCs.",
             f"Erase {arrays} as the vendor describes, once the client has released every listed "

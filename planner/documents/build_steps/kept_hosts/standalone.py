@@ -11,6 +11,7 @@ from planner.core.grouping import by_key
 from planner.core.plan import Plan, at_least
 from planner.documents.build_steps import tpm_certificates as tpm
 from planner.documents.build_steps.command_line import Code, literal
+from planner.documents.build_steps.erasure import erasure_caution
 from planner.documents.build_steps.kept_hosts.states import remaining_hosts
 from planner.documents.build_steps.model import Step, as_unit, once
 from planner.documents.build_steps.name_lists import all_names
@@ -199,10 +200,7 @@ def disconnect_host(host: OldHost, node: str) -> Step:
         key="mask-host",
         how=(
             f"Remove {host.name} from backup and monitoring, but keep its backups. Shut it down.",
-            Caution(
-                "Setup can overwrite any disk that it sees, and access to a LUN can survive a "
-                "reinstallation."
-            ),
+            erasure_caution("Access to a LUN can survive a reinstallation."),
             "If the host has used an array, remove it from the host groups, access rules and zones "
             "there. Label and unplug its storage cables and any USB or backup drives.",
             "Have its DNS records deleted."
