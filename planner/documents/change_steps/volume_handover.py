@@ -151,7 +151,8 @@ def _record(route: Route, old: Plan, wave: MoveVms) -> Step:
         "Record the volumes and their VMs",
         store if may_have_config_store(old) else "",
         "Before the window, gather each VM's files on these volumes with Move-VMStorage, including "
-        "any parent disks, and eject ISO files. Back the VMs up, and pause their jobs.",
+        "any parent disks, and eject ISO files. Back the VMs up, and pause their jobs only once "
+        "the window starts, so that none misses a backup overnight or over a day off.",
         "Shut down any VM with a pass-through disk now, detach that disk, and remove it from the "
         "cluster. Remap its LUN with the others, and attach it again before the VM starts.",
         "Move the VMs of any cluster disk that is not a CSV to one of these CSVs."

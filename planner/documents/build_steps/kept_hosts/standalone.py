@@ -87,7 +87,8 @@ def _vacate(plan: Plan, host: OldHost, moves: Sequence[HostMove]) -> Step:
             transfer.FULL_VOLUME,
             Checklist(("VMs", "Destination", "Data", "Method"), tuple(rows)),
             "Check that each destination has the free memory, a virtual switch of the same name "
-            "and the VMs' VLANs. Eject any ISO files, and pause the VMs' backup jobs.",
+            "and the VMs' VLANs. Eject any ISO files, and pause each VM's backup job only "
+            "while that VM moves.",
             *_moving_actions(moves),
             "Point the backup jobs to the VMs' new hosts, and run them.",
         ),

@@ -12,7 +12,7 @@ from planner.documents.build_steps.command_line import Code, Value, block
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.route import RECORD_FILES, Route
-from planner.documents.content.steps import Instruction
+from planner.documents.content.steps import Caution, Instruction
 
 KEY = "record-wave"
 DESTINATION, VM_NAMES = "destination", "VMs on this host"  # the labels of the script's blanks
@@ -106,6 +106,10 @@ def record_wave(
     return route.on_old(
         "Record the wave's VMs",
         "Check that each has a current backup, and pause its backup job until it has moved.",
+        Caution(
+            "If the wave runs overnight or over a day off, its VMs can miss a backup. In that "
+            "case, repeat its steps for a few VMs at a time, and pause only their backups."
+        ),
         *notes,
         route.script(
             "Record-VMs-and-hardware" if with_hardware else "Record-VMs",

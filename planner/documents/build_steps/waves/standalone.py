@@ -113,8 +113,6 @@ def _record(route: Route, *, with_hardware: bool) -> Step:
         [{}],
         "The wave's own step lists the VMs of each destination. Run the script once for each. "
         "Give each wave a unique name, and use it in all of that wave's steps.",
-        "If a VM would miss a backup during a long wave, repeat the wave's steps for a few VMs at "
-        "a time, and pause only their backups.",
         with_hardware=with_hardware,
     )
 
