@@ -6,7 +6,8 @@ from planner.analysis.capacity.array_space import is_calculated_minimum
 from planner.analysis.capacity.guessed_demands import is_too_small_without_guesses
 from planner.analysis.connections.cable_counts import MEDIA
 from planner.analysis.connections.file_servers import needs_lan_connection
-from planner.analysis.connections.port_speeds import array_speed
+from planner.analysis.connections.port_speeds import array_link_speed, array_speed
+from planner.analysis.connections.storage_paths import has_direct_cables
 from planner.core.formatting import (
     gbps,
     pluralize,
@@ -85,17 +86,35 @@ def _count_controllers(array: StorageArray) -> int:
     return len({port.controller.casefold() for port in array.ports if port.controller})
 
 
-def _ports_and_speed(plan: Plan, array: StorageArray) -> str:
+def describe_ports(plan: Plan, array: StorageArray) -> str:
     kind = plan.type_of(array) or ""
     noun = f"{'Ethernet' if kind == 'smb' else STORAGE_TYPES.get(kind, 'host')} port"
-    ports = pluralize(len(array.ports), noun) if array.ports else f"{noun}s"
-    speed = array_speed(plan, array)
-    return f"{ports} at {gbps(speed)}" if speed else ports
+    return pluralize(len(array.ports), noun) if array.ports else f"{noun}s"
+
+
+def _ports_and_speed(plan: Plan, array: StorageArray) -> str:
+    """Leave out the speed of a named array, which depends on its model."""
+    speed = None if array.model else array_speed(plan, array)
+    return (
+        f"{describe_ports(plan, array)} at {gbps(speed)}" if speed else describe_ports(plan, array)
+    )
 
 
 def host_port_details(plan: Plan, array: StorageArray) -> Iterator[str]:
-    yield ("at least " if array.ports else "") + _ports_and_speed(plan, array)
-    yield port_type(plan, MEDIA.get(plan.type_of(array)), array_speed(plan, array))
+    ports = ("at least " if array.ports else "") + _ports_and_speed(plan, array)
+    if array.model:
+        yield f"{ports} that must suit {far_ends(plan, array)}"
+    else:
+        yield ports
+        yield port_type(plan, MEDIA.get(plan.type_of(array)), array_speed(plan, array))
+
+
+def far_ends(plan: Plan, array: StorageArray) -> str:
+    """Describe what an array's ports connect to, such as "the switches (25 Gbit/s, SFP28)"."""
+    speed = array_link_speed(plan, array)
+    devices = "servers' adapters" if has_direct_cables(plan, array) else "switches"
+    connector = port_type(plan, MEDIA.get(plan.type_of(array)), speed)
+    return f"the {devices} ({join_details(speed and gbps(speed), connector)})"
 
 
 def _needs_replication(plan: Plan, array: StorageArray) -> bool:

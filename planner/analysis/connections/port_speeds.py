@@ -79,6 +79,14 @@ def array_speed(plan: Plan, array: StorageArray) -> float | None:
     return _fastest(plan, adapters)
 
 
+def array_link_speed(plan: Plan, array: StorageArray) -> float | None:
+    """Return the ``array_speed``, or that of the client's switches if they are slower."""
+    speed = array_speed(plan, array)
+    for port in array.ports:
+        speed = limit_to_switch(plan, speed, port.switch)
+    return speed
+
+
 def switch_speed(plan: Plan, switches: Collection[str]) -> float | None:
     """Return the speed of the fastest adapter that is connected to any of these switches."""
     keys = {name.casefold() for name in switches}
