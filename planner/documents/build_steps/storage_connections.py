@@ -19,6 +19,7 @@ from planner.documents.build_steps.plan_terms import BLOCK, is_2008r2, uses_mpio
 from planner.documents.build_steps.storage_data import (
     POLICIES,
     claims_disks,
+    has_assumed_dsm,
     lun_arrays,
     mpio_data,
     paths_per_lun,
@@ -172,7 +173,7 @@ def _check_disks(plan: Plan) -> Step:
 def _policy_text(plan: Plan) -> str:
     """Return the sentence with the policy that the Microsoft DSM should show for each LUN."""
     policy = plan.storage.mpio.policy
-    if not policy or not claims_disks(plan):
+    if not policy or not claims_disks(plan) or has_assumed_dsm(plan):
         return ""
     alua = {
         "round robin": " (Round Robin with Subset on an ALUA array)",
