@@ -37,6 +37,7 @@ An entered value changes in only these cases:
   refill the entered cables and addresses that went with the old layout. A layout is built as a
   draft, and any other edit discards a draft that loses entered values (``keeps_entered_values``).
 - A change brings another version of Windows Server, in which the value is obsolete.
+- The value is a vendor's answer about an array that is now different (``vendor_answers.py``).
 - The value referred to an item that is gone, such as a cable's port on a removed switch.
 """
 

@@ -81,6 +81,7 @@ def _successor(plan: Plan, old: StorageArray, name: str, usable_gib: float | Non
         persistent_reservations=plan.type_of(old) in BLOCK_STORAGE or None,
         chap=old.chap,
         single_subnet=uses_single_subnet(old) or None,
+        single_subnet_support="unknown" if uses_single_subnet(old) else None,
         power_feeds=old.power_feeds,
         usable_gib=usable_gib,
         ports=_new_ports(plan, old),

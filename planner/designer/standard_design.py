@@ -69,7 +69,7 @@ _KEPT_BY_CLASS = {
     "StorageArray": f"""
         {_DEVICE} type vendor certification persistent_reservations chap ports firmware usable_gib
         registration_limit replicates_to replicated_by automatic_failover runs_on_nodes
-        single_subnet standby_controller""",
+        single_subnet single_subnet_support standby_controller""",
     "ArrayPort": "name controller switch switch_port network",
     "Volume": """
         name array size_gib purpose file_system partition_style dynamic_disk resiliency

@@ -192,6 +192,21 @@ class StorageArray:
         added=True,
         work="never",
     )
+    single_subnet_support: Literal["yes", "no", "unknown"] | None = optional(
+        "Vendor supports one subnet",
+        "Check the vendor's guide for Windows hosts. This matters only if all iSCSI ports are in "
+        "one subnet.",
+        empty="As for One iSCSI subnet",
+        added=True,
+        work="never",
+    )
+    supports_design: bool | None = optional(
+        "Vendor supports the design",
+        "Select Yes once the vendor has confirmed the ports, the cabling and the Windows Server "
+        "version.",
+        added=True,
+        work="never",
+    )
 
 
 @plan_model

@@ -7,9 +7,10 @@ from dataclasses import replace
 from typing import Any
 
 from planner.core.baseline import devices
+from planner.core.grouping import common
 from planner.core.kept_hosts import existing_hosts, kept_hosts
 from planner.core.ownership import added_memory_gib, existing_array, existing_server
-from planner.core.paths import change_part, path
+from planner.core.paths import change_part, path, with_value
 from planner.core.plan import Plan
 from planner.designer.answering import answers_of, change_answers, first_design
 from planner.designer.host_nodes import ANY_NODE
@@ -56,8 +57,17 @@ def with_hardware_still_kept(clusters: Sequence[Plan], whole: Plan) -> list[Plan
         if values:
             with suppress(AnswersError):  # The page then reports what is no longer kept.
                 plan = first_design(cluster, answers_of(cluster).given(**values, others=others))
+                plan = _with_subnet_support(plan, whole)
                 plans[index] = _with_ordered_memory(_with_host_cards(plan, whole, others), whole)
     return plans
+
+
+def _with_subnet_support(plan: Plan, whole: Plan) -> Plan:
+    """Keep what the vendor of the client's array has said, which is not among the answers."""
+    if not answers_of(whole).owns_storage:
+        return plan
+    support = common(array.single_subnet_support for array in whole.storage.arrays)
+    return with_value(plan, "storage/arrays/*/single_subnet_support", support)
 
 
 def hosts_no_longer_kept(clusters: Sequence[Plan], whole: Plan) -> list[str]:

@@ -315,6 +315,7 @@ class Answers:
     )
     single_subnet: bool | None = question(
         "storage/arrays/*/single_subnet",
+        write=shared_storage.with_single_subnet,
         check=checks.single_subnet,
         needs_design=(WIRING,),
         key="storage",

@@ -46,6 +46,20 @@ def with_array(plan: Plan, answers: Answers) -> Plan:
     )
 
 
+def with_single_subnet(plan: Plan, answers: Answers) -> Plan:
+    """Store the layout. Choosing one subnet does not say that the vendor supports it."""
+
+    def set_layout(_: Names, array: StorageArray) -> StorageArray:
+        if array.single_subnet == answers.single_subnet:
+            return array
+        if answers.single_subnet:
+            support = array.single_subnet_support or "unknown"
+            return replace(array, single_subnet=True, single_subnet_support=support)
+        return replace(array, single_subnet=answers.single_subnet, single_subnet_support=None)
+
+    return map_parts(plan, "storage/arrays/*", set_layout)
+
+
 def with_storage(plan: Plan, answers: Answers) -> Plan:
     """Change the storage type, removing what only the former type could use, even if entered."""
     old_type, new_type = plan.storage.type, answers.storage
@@ -89,7 +103,8 @@ def _array_values_to_clear(array: StorageArray) -> dict[str, Any]:
     certification = array.certification
     if certification and certification.status == "certified" and not (array.model or array.owned):
         certification = None
-    return {"type": None, "target": None, "single_subnet": None, "certification": certification}
+    cleared = ("type", "target", "single_subnet", "single_subnet_support")
+    return dict.fromkeys(cleared) | {"certification": certification}
 
 
 def _without_cluster_disks(old_plan: Plan, plan: Plan) -> Plan:
