@@ -458,6 +458,12 @@ ROWS = (
     ),
     ReasonRow(
         "storage/arrays/*",
+        ["standby_controller"],
+        "order",
+        "This array model keeps one controller on standby.",
+    ),
+    ReasonRow(
+        "storage/arrays/*",
         ["chap"],
         "client",
         "Without CHAP, the array accepts any initiator that presents a known IQN.",

@@ -269,6 +269,7 @@ def arrays(plan: Plan) -> str:
     usable_gib = sum(array.usable_gib or 0 for array in storage_arrays)
     return _join_values(
         f"{gib(round(usable_gib))} usable" if usable_gib else "",
+        "standby controller" if any(array.standby_controller for array in storage_arrays) else "",
         "SCSI-3 reservations" if has_reservations else "",
         pluralize(min(feeds), "power feed") if feeds else "",
     )

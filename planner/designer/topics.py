@@ -100,7 +100,11 @@ TOPICS = (
     Topic(
         "Shared storage",
         "order",
-        ("storage/arrays/*/persistent_reservations", "storage"),
+        (
+            "storage/arrays/*/persistent_reservations",
+            "storage/arrays/*/standby_controller",
+            "storage",
+        ),
         values.arrays,
     ),
     Topic(

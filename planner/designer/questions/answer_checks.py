@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from planner.analysis.connections.subnets import addresses_in_use
 from planner.analysis.network_layout.free_ranges import LAST_VLAN
 from planner.core import derived_values
+from planner.core.assumptions import assumed_fields
 from planner.core.formatting import pluralize
 from planner.core.known_hardware import processors
 from planner.core.labels import version_name
@@ -21,6 +22,7 @@ from planner.core.quantities import GROWTH
 from planner.designer.nic_cards import MAX_NICS
 from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
+from planner.designer.stages.controllers import STANDBY
 from planner.designer.stages.storage import FIRST_VERSION, POOL, storage_types
 from planner.designer.unlike_cards import fits_card_tables
 from planner.schema.fields import normalize_address, normalize_subnet
@@ -170,7 +172,7 @@ def fabrics(_: Plan, answers: Answers) -> str | None:
 
 
 def standby(plan: Plan, answers: Answers) -> str | None:
-    if not answers.standby:
+    if not answers.standby or STANDBY in assumed_fields(plan):  # A suggestion gives way.
         return None
     if plan.storage.type == "smb":
         return "Only a storage array can have a standby controller. Select one or two controllers."

@@ -57,6 +57,7 @@ from planner.designer.questions.cards import (
 from planner.designer.questions.question import Question, Turn, question, values_in_scope
 from planner.designer.questions.volumes import VolumeRow, entered_volumes, with_volumes
 from planner.designer.stages.capacity import DRIVES, USABLE, VM_VOLUMES
+from planner.designer.stages.controllers import STANDBY
 from planner.designer.stages.networks import DOMAIN, example_subnet
 from planner.designer.stages.rooms import ROUND_TRIP, ROUTE_SPEED
 from planner.designer.stages.servers import CORES, MEMORY
@@ -396,7 +397,7 @@ class Answers:
         read=switching.storage_cabling,
         write=switching.with_storage_cabling,
         check_design=switching.unmet_storage_cabling,
-        needs_design=(WIRING, *SWITCHES),
+        needs_design=(WIRING, *SWITCHES, STANDBY),
         is_applied_by_stages=True,
         rewrite_after=("storage", "ports", "cards"),
         key="storage_cabling",

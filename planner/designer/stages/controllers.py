@@ -1,11 +1,13 @@
-"""Gives an array its controllers: one for a NAS, and otherwise two."""
+"""Gives an array the controllers that its model implies, and otherwise two active ones."""
 
 from collections.abc import Sequence
 from dataclasses import replace
 from math import ceil
 from string import ascii_uppercase
 
-from planner.core.array_types import is_single_controller_nas
+from planner.analysis.connections.storage_paths import array_cables
+from planner.core.array_types import is_active_passive, is_single_controller_nas
+from planner.core.baseline import is_client_hardware
 from planner.core.copies import copy_as
 from planner.core.name_series import extend_names
 from planner.core.paths import Names, map_parts
@@ -14,6 +16,8 @@ from planner.designer.edit import Edit
 from planner.designer.stage import stage
 from planner.designer.stages.storage import ARRAY_MODEL, SIDES
 from planner.schema import ArrayPort, StorageArray
+
+STANDBY = "storage/arrays/*/standby_controller"
 
 
 def usual_controllers(array: StorageArray | None) -> int:
@@ -26,7 +30,8 @@ def count_controllers(plan: Plan, edit: Edit) -> Plan:
 
     def follow_model(names: Names, array: StorageArray) -> StorageArray:
         count = usual_controllers(array)
-        if count == usual_controllers(edit.former(*names)) or array.standby_controller:
+        has_standby = edit.is_entered(*names, "standby_controller")
+        if count == usual_controllers(edit.former(*names)) or has_standby:
             return array
         if array.ports and all(
             edit.may_replace(*names, "ports", port.name) for port in array.ports
@@ -35,6 +40,34 @@ def count_controllers(plan: Plan, edit: Edit) -> Plan:
         return array
 
     return map_parts(plan, "storage/arrays/*", follow_model)
+
+
+@stage(reads=[*ARRAY_MODEL, "storage/type"], fills=[STANDBY])
+def suggest_standby(plan: Plan, edit: Edit) -> Plan:
+    """Put the second controller on standby if the model works so, unless an answer says not."""
+    is_answered = "controllers" in edit.answers and not edit.is_first_design
+    if is_answered or any(names[-1] == "standby_controller" for names in edit.cleared_values):
+        return plan
+
+    def follow_model(names: Names, array: StorageArray) -> StorageArray:
+        if plan.is_existing and is_client_hardware(plan, array):
+            return array
+        storage_type, controllers = plan.type_of(array), controller_names(array.ports)
+        standby = None
+        if len(controllers) == len(SIDES) and is_active_passive(array, storage_type):
+            standby = controllers[-1]
+        if storage_type == "iscsi" and _has_own_addresses(plan, edit, names, array):
+            standby = None
+        return edit.suggest_for(names, array, {"standby_controller": standby}, fill_empty=True)
+
+    return map_parts(plan, "storage/arrays/*", follow_model)
+
+
+def _has_own_addresses(plan: Plan, edit: Edit, names: Names, array: StorageArray) -> bool:
+    """Return whether direct cables or entered addresses rule out the takeover of addresses."""
+    if edit.answers.get("storage_cabling", "direct" if array_cables(plan) else "") == "direct":
+        return True
+    return any(edit.is_entered(*names, "ports", port.name, "address") for port in array.ports)
 
 
 def ports_for_controllers(ports: Sequence[ArrayPort], count: int) -> tuple[ArrayPort, ...]:

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from planner.core.array_types import is_single_controller_nas
+from planner.core.array_types import is_active_passive, is_single_controller_nas
 from planner.core.guessed_hardware import has_guessed_controllers
 from planner.designer.questions.shared_storage import controllers
 from planner.schema import StorageArray
@@ -35,9 +35,10 @@ def ask(form: StepForm, storage_type: str | None) -> None:
     if count and count not in CONTROLLERS:
         options.append(Option(count, count))
     selection = "standby" if form.answers.standby else count
-    if _has_typed_nas(form) and count == "2" and not form.answers.standby:
-        # A "2" that was merely preselected must not count as the answer for a NAS.
-        selection = "1"
+    suggested = _for_typed_model(form, storage_type)
+    if suggested and count == "2" and not form.answers.standby:
+        # A "2" that was merely preselected must not count as the answer for this model.
+        selection = suggested
         options[1] = options[1]._replace(value=CHOSEN_TWO)
         if form.sent.get("controllers") == "2":
             form.override_input("controllers", selection)
@@ -46,12 +47,20 @@ def ask(form: StepForm, storage_type: str | None) -> None:
     form.ask("controllers", Choice("Controllers", options), selection)
 
 
-def _has_typed_nas(form: StepForm) -> bool:
-    """Return whether the array is becoming a NAS, and its controllers were never entered."""
-    was_nas = any(map(is_single_controller_nas, form.plan.storage.arrays))
-    if was_nas or form.answers.controllers or form.plan.is_change:
-        return False
-    return is_single_controller_nas(StorageArray(name="", model=form.sent.get("array")))
+def _for_typed_model(form: StepForm, storage_type: str | None) -> str:
+    """Return the selection that a newly typed model implies, or "" if it implies no other."""
+    if form.answers.controllers or form.plan.is_change:
+        return ""
+    arrays = form.plan.storage.arrays
+    typed = StorageArray(name="", model=form.sent.get("array"))
+    if is_single_controller_nas(typed) and not any(map(is_single_controller_nas, arrays)):
+        return "1"
+    is_direct = storage_type == "iscsi" and form.sent.get("storage_cabling") == "direct"
+    was_passive = any(is_active_passive(array, form.plan.type_of(array)) for array in arrays)
+    is_passive = is_active_passive(typed, storage_type)
+    return (
+        "standby" if is_passive and not (was_passive or is_direct or form.plan.is_existing) else ""
+    )
 
 
 def _deselect_standby(form: StepForm) -> None:

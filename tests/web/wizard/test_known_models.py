@@ -80,3 +80,17 @@ def test_nas_gets_one_controller_unless_two_are_selected(web, row, selection, ex
 
     page.apply(**selection)
     assert controllers(now(row)) == expected
+
+
+@pytest.mark.parametrize(("selection", "expected"), [({}, "B"), ({"controllers": "two"}, None)])
+def test_active_passive_model_gets_a_standby_controller_unless_two_are_selected(
+    web, row, selection, expected
+):
+    page = open_step(web, row, "storage").submit("Check", array="Synology SA3400D")
+    assert page.values["controllers"] == "standby"
+
+    page.apply(**selection)
+
+    array = now(row).storage.arrays[0]
+    assert array.standby_controller == expected
+    assert [bool(port.address) for port in array.ports] == [True, True, *[not expected] * 2]
