@@ -78,9 +78,10 @@ class Job:
     def questions(self) -> dict[str, int]:
         """Return the number of open questions by the milestone at which they are due."""
         sale = self.sale
+        acceptance = ""
         if sale and sale.proposal_id and "accepted" in sale.dates:
-            return question_counts(self.row, f"{sale.proposal_id} {sale.dates['accepted']}")
-        return question_counts(self.row)
+            acceptance = f"{sale.proposal_id} {sale.dates['accepted']}"
+        return question_counts(self.row, acceptance, is_bought=self.stage.is_bought)
 
     @property
     def milestone(self) -> Stage | None:

@@ -25,6 +25,7 @@ FOR_ORDER = [
     "What is the server model?",
     "What are the NIC models?",
     "What is the storage array's model?",
+    "Does the array's vendor support this design?",
 ]
 FOR_BUILD = [
     *FOR_ORDER,

@@ -99,9 +99,9 @@ def test_overview_has_the_table_of_open_questions_only_with_the_findings(web, ro
 
     page = share("all")
 
-    assert "9 open questions" in page.texts("//h3")
+    assert "10 open questions" in page.texts("//h3")
     numbered = [f"{number}. {text}" for number, text in enumerate(questions, 1)]
     assert page.texts(f"{rows}/th") == numbered
     assert page.texts(f"{rows}/td[1]") == own_page.texts("//*[@id='open-questions']//li//p[2]")
-    assert page.texts(f"{rows}/td[2]") == ["Proposal"] * 2 + ["Order"] * 3 + ["Build"] * 4
+    assert page.texts(f"{rows}/td[2]") == ["Proposal"] * 2 + ["Order"] * 4 + ["Build"] * 4
     assert share("design").texts(rows) == []
