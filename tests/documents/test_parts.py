@@ -144,7 +144,7 @@ def test_owned_hardware_is_not_said_to_be_ordered():
 @pytest.mark.parametrize(
     ("label", "field", "value", "printed"),
     [
-        ("BMC address", "management_address", "10.9.9.9", {("code", "10.9.9.9")}),
+        ("Management address", "management_address", "10.9.9.9", {("code", "10.9.9.9")}),
         ("WWPN", "hbas/*/wwpn", "50:01:43:80:00:00:00:02", set()),  # the storage sheet has it
     ],
 )
@@ -152,6 +152,7 @@ def test_value_found_on_site_is_a_blank_until_the_plan_has_it(label, field, valu
     def cells(given):
         plan = map_parts(plan_named("example:article-fc"), f"nodes/*/{field}", lambda *_: given)
         rows = (row for each in values(plan) for row in each.labeled_rows)
+        rows = (row for row in rows if row[0][1].text in [node.name for node in plan.nodes])
         return {(cell.kind, cell.text) for row in rows for name, cell in row if label in name}
 
     assert (cells(None), cells(value)) == ({("blank", "")}, printed)

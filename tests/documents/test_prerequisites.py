@@ -379,7 +379,7 @@ def test_kerberos_delegation_is_requested_only_for_2012_or_later(version, expect
 def test_arrays_and_switches_get_management_addresses():
     plan = storage(a_plan(switches=(a_switch("SW1"),)), type="iscsi", arrays=(an_array(),))
 
-    assert "Each switch and array controller has a management port" in words(plan)
+    assert "2 IP addresses for 1 switch and 1 array controller" in words(plan)
 
 
 @pytest.mark.parametrize("installation", ["server_core", None])

@@ -1,7 +1,8 @@
 """The engineer's page of values, with blanks for what is only found on site."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 
+from planner.analysis.connections.management_ports import management_ports
 from planner.core.formatting import and_list
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.name_resolution import dns_servers
@@ -20,8 +21,10 @@ from planner.documents.chapters.configuration import (
 from planner.documents.chapters.nodes import address_tables
 from planner.documents.chapters.settings import credential_guard
 from planner.documents.content.blocks import BLANK, Block, Table
+from planner.schema import Node
 
 WWPNS_PER_TABLE = 3
+REPEATED_LUNS = "repeated-luns"  # left out of a plan that also has the storage team's sheet
 
 
 def values(plan: Plan, left_out: Collection[str] = ()) -> tuple[Block, ...]:
@@ -33,9 +36,18 @@ def values(plan: Plan, left_out: Collection[str] = ()) -> tuple[Block, ...]:
         tables += address_tables(plan)
         tables += _found_on_site(plan)
     if "storage" not in left_out:
-        tables += _luns(plan)
+        if not (REPEATED_LUNS in left_out and _has_storage_sheet(plan)):
+            tables += _luns(plan)
         tables += tidy(storage.share_table(plan))
     return tuple(tables)
+
+
+def device_table(plan: Plan, nodes: Iterable[Node]) -> tuple[Table, ...]:
+    """Return a line to fill in for each of the ``nodes``, and for each other new device."""
+    rows = [(node.name, node.management_address or BLANK, node.serial or BLANK) for node in nodes]
+    rows += [(port.device, BLANK, BLANK) for port in management_ports(plan) if port.kind != "BMC"]
+    headers: tuple[Header, ...] = ("Device", ("Management address", "code"), "Serial number")
+    return rows_table("Devices", headers, rows)
 
 
 def _cluster(plan: Plan) -> Iterator[Setting]:
@@ -73,10 +85,7 @@ def _luns(plan: Plan) -> tuple[Table, ...]:
 
 
 def _found_on_site(plan: Plan) -> Iterator[Table]:
-    nodes = (
-        (node.name, node.management_address or BLANK, node.serial or BLANK) for node in plan.nodes
-    )
-    yield from rows_table("Servers", ("Node", ("BMC address", "code"), "Serial number"), nodes)
+    yield from device_table(plan, plan.nodes)
     wwpns = (hba.wwpn for node in plan.nodes for hba in hbas_for(node, "fibre_channel"))
     if not (all(wwpns) and _has_storage_sheet(plan)):
         yield from _wwpns(plan)

@@ -11,10 +11,11 @@ from planner.analysis.connections.switch_networks import (
     linked_groups,
     network_nics,
     switches_by_network,
+    uplink_networks,
     uplinked,
     uses_uplinks,
 )
-from planner.core.formatting import and_list
+from planner.core.formatting import and_list, pluralize
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.core.rooms import switch_twins
@@ -110,6 +111,20 @@ def _uplinks(plan: Plan) -> Iterator[Prerequisite]:
             yield need(f"{ports} are configured", _vlan_sentence(networks))
 
 
+def uplink_ports(plan: Plan) -> Iterator[Prerequisite]:
+    """Yield what the client prepares at the other end of the uplinks that the build cables."""
+    groups = by_key(
+        (tuple(uplink_networks(plan, uplink.switch)), uplink) for uplink in new_uplinks(plan)
+    )
+    for networks, group in groups.items():
+        ports = pluralize(sum(uplink.cables for uplink in group), "port")
+        switches = names_in_sentence(uplink.switch for uplink in group)
+        yield need(
+            f"The client's network has {ports} ready for the uplinks of {switches}",
+            _vlan_sentence(networks),
+        )
+
+
 def _loops(plan: Plan, links: Sequence[SwitchLink]) -> Iterator[Prerequisite]:
     """Yield the loop prevention prerequisite if the links and uplinks can form a loop.
 
@@ -139,7 +154,7 @@ def _loops(plan: Plan, links: Sequence[SwitchLink]) -> Iterator[Prerequisite]:
         )
     elif private_networks and loop_switches & uplink_switches:
         details.append(
-            "Spanning tree must block an uplink, never the link for "
+            "Otherwise, spanning tree must block an uplink, never the link for "
             f"{and_list(private_networks)} traffic."
         )
     yield need(
