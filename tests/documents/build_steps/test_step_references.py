@@ -35,12 +35,13 @@ def test_migration_without_vms_does_not_cite_their_chapter():
     assert not [step.key for step in migration().values() if CHAPTER in step.how]
 
 
-def test_iscsi_addresses_that_are_not_set_come_from_the_storage_team():
-    (array,) = PLAN.storage.arrays
+@pytest.mark.parametrize("is_owned", [True, False])
+def test_iscsi_addresses_that_are_not_set_come_from_the_arrays_owner(is_owned):
+    array = replace(PLAN.storage.arrays[0], owned=is_owned)
     arrays = (replace(array, ports=tuple(replace(each, address=None) for each in array.ports)),)
     plan = replace(PLAN, storage=replace(PLAN.storage, arrays=arrays))
 
-    assert "from the storage team" in by_key(plan)["check-array-addresses"].how
+    assert ("from the storage team" in by_key(plan)["check-array-addresses"].how) == is_owned
 
 
 @pytest.mark.parametrize("version", ["2008r2", "2025"])
