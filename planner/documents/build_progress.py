@@ -18,6 +18,7 @@ from planner.core.project_dates import ProjectDates
 from planner.documents.acceptance.numbered import LETTER, numbered_tests
 from planner.documents.build_steps import BUILD_LETTER, BuildStage, Step
 from planner.documents.build_steps.added_steps import (
+    ADDED_TO_CHANGES,
     ADDED_TO_MIGRATIONS,
     ADDED_TO_REPLACEMENTS,
     ONE_ENDING,
@@ -147,6 +148,8 @@ def stage_progress(
     progress = _with_attempts(groups, attempts)
     if replaces_cluster(plan):
         return _without_late_additions(progress, ADDED_TO_REPLACEMENTS)
+    if plan.is_change:
+        return _without_late_additions(progress, ADDED_TO_CHANGES)
     if not plan.moves_from_hosts:
         return progress
     # Plans with kept hosts always had the steps that release the datastores.

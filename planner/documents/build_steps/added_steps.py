@@ -7,7 +7,9 @@ a step, raise ``EDITION`` and list the step with it.
 EDITION = 2  # Version 1.6.0 and earlier recorded edition 0, and versions up to 1.8.0 edition 1.
 ONE_ENDING = 1  # the edition from which all migrations end with the same steps
 CREATE_NEW_VMS = "create-new-vms"
+HAND_OVER_CHANGE = "hand-over-change"
 
 # The edition that added each step, by its key without the part after a colon
 ADDED_TO_MIGRATIONS = dict.fromkeys(("retire-vcenter", "detach-datastores", "unmap-datastores"), 1)
 ADDED_TO_REPLACEMENTS = {CREATE_NEW_VMS: 2}
+ADDED_TO_CHANGES = {HAND_OVER_CHANGE: 2}

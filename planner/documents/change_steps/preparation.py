@@ -150,6 +150,8 @@ def _check_cluster(change: Transition, work: Prepare) -> Step:
     return on(
         change.peer,
         "Check the cluster",
+        "Confirm with the client's decision-maker and a deputy that the maintenance windows are "
+        "agreed, and that you have access to the servers, switches and storage.",
         "Run Import-Module FailoverClusters in each PowerShell session." if is_2008r2(plan) else "",
         f"Pause {updates}, except while you wait for a delivery. Keep the backups running until a "
         "step pauses them.",

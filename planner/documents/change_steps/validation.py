@@ -38,6 +38,7 @@ def validate(change: Transition, work: Validate) -> Iterator[Step]:
         how=(
             "Delete any test VM, spread the VMs across the nodes, and resume updates.",
             RESTORE if pausing_task(change.overview) else "",
+            "Have the client check the applications.",
             "Give operations the validation report and the values that you filled in.",
         ),
         expected="The next backup succeeds, and monitoring covers every device.",

@@ -287,7 +287,7 @@ def test_stage_is_named_in_its_bar_and_page_header_and_drawn_where_that_helps():
 def test_tests_share_one_warning_and_one_routine():
     _, table, *_ = acceptance_tests(default_plan(), None, INFO)
 
-    warning, start, routine = blocks_of(default_plan())["Run the acceptance tests"].body
+    warning, _restart, start, routine = blocks_of(default_plan())["Run the acceptance tests"].body
 
     assert "Save the switch configurations" in warning.text
     assert start == "Run the tests in order."

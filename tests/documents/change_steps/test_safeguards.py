@@ -178,7 +178,8 @@ def test_approver_sees_the_trial_periods():
 
 def test_switch_test_has_vms_on_every_node_and_checks_their_paths():
     plan = change("drawn")
-    step = task_steps(plan, change_plan(plan).tasks[-1])[-3]
+    steps = task_steps(plan, change_plan(plan).tasks[-1])
+    (step,) = (step for step in steps if step.action == "test-switches")
 
     assert_in_order(text_of([step]), "Spread the VMs", "Power off")
     assert "a path to each LUN on every node" in step.result

@@ -12,6 +12,7 @@ from planner.documents.build_steps.handover import (
     ALL_ACCEPTED,
     drain_test,
     migration_round,
+    rolling_restart,
     set_up_updates,
 )
 from planner.documents.build_steps.joining import online_validation
@@ -81,7 +82,10 @@ def prove_node(plan: Plan, work: ReuseHost, *, has_vms: bool) -> Iterator[Step]:
         if is_complete
         else f"Run the acceptance tests with {work.node.name}",
         key=ACCEPTANCE,
-        how=_production_precautions(cluster) if has_vms else "Run the tests in order.",
+        how=(
+            *(_production_precautions(cluster) if has_vms else ["Run the tests in order."]),
+            rolling_restart(plan) if is_complete else "",
+        ),
         expected=ALL_ACCEPTED,
     )
 
