@@ -118,7 +118,7 @@ def from_calendar(data):
             start = datetime.datetime.fromisoformat(fields["DTSTART"])
             end = datetime.datetime.fromisoformat(fields["DTEND"])
             yield {
-                "title": fields["SUMMARY"],
+                "title": fields["SUMMARY"].partition(": ")[2],  # after the job's name
                 **_from_description(description),
                 "methods": methods(match[1]),
                 "downtime": downtime(match[2]),

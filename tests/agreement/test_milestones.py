@@ -59,7 +59,7 @@ def _labeled_days(texts):
 def from_calendar(data):
     found = {}
     for event in data.decode().split("BEGIN:VEVENT")[1:]:
-        title = re.search(r"SUMMARY:(.*)\r", event)[1]
+        title = re.search(r"SUMMARY:.*?: (.*)\r", event)[1]
         if title in TITLES:
             first, after = map(datetime.date.fromisoformat, re.findall(r"VALUE=DATE:(\d+)", event))
             last = after - datetime.timedelta(days=1)
