@@ -41,7 +41,7 @@ class Move(NamedTuple):
     is_phase: bool = False
 
 
-def _work(offer: Offer, key: str) -> OfferedWork:
+def work_of(offer: Offer, key: str) -> OfferedWork:
     return offer.published.work.get(key, OfferedWork()) if offer.published else OfferedWork()
 
 
@@ -59,8 +59,8 @@ def _moved_phases(before: Offer, after: Offer) -> Iterator[Move]:
 
 def moved_tasks(before: Offer, after: Offer, key: str) -> dict[int, Move]:
     """Return the tasks with other dates, by their position."""
-    work = _work(after, key)
-    old_tasks, tasks = _work(before, key).tasks, work.tasks
+    work = work_of(after, key)
+    old_tasks, tasks = work_of(before, key).tasks, work.tasks
     outage_dates = {task.when for task in old_tasks if task.may_stop_vms}
     found = {}
     for index, task in enumerate(tasks):
@@ -89,12 +89,14 @@ class DatesNotice:
     contact: str
     moves: tuple[Move, ...]
     has_month_first: bool
+    warnings: tuple[str, ...] = ()
 
     @property
     def text(self) -> str:
         if not self.moves:
             return "The dates in your order apply again."
-        return f"The project now ends on {date(self.ends_on)}. {ORDER_STANDS}"
+        end = f"The project now ends on {date(self.ends_on)}."
+        return " ".join((end, *self.warnings, ORDER_STANDS))
 
 
 def notice_document(notice: DatesNotice, info: DocumentInfo) -> Document:

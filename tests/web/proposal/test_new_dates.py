@@ -2,6 +2,7 @@
 
 import datetime
 import io
+import re
 from dataclasses import replace
 
 import pypdf
@@ -18,6 +19,7 @@ from planner.offers.offer_json import dumps
 from planner.offers.phases import ASSESSMENT_PHASES
 from planner.schema import TaskEdit
 from planner.services.offers.accepted import accepted_order
+from planner.services.offers.new_dates import dates_notice
 from planner.services.offers.options import save_as_option
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
@@ -28,6 +30,7 @@ from planner.services.worker import run_batch
 from planner.web.public_links import get_share_link_url
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_dates import SATURDAYS, migration
+from tests.change_plan.test_replication import replaced
 from tests.documents.replacements import SOUND, replacement
 from tests.documents.test_installers import added_node, designed
 from tests.second_week.person import Person
@@ -538,3 +541,32 @@ def test_waves_that_are_listed_by_month_can_be_sent(draft, monkeypatch):
     order.enter(delivery_on=LATE - WEEK)
 
     assert any(move.outage for move in order.moves.values())
+
+
+def test_notice_restates_how_long_the_client_needs_vmware(order):
+    order.enter(delivery_on=LATE)
+    order.send()
+
+    retired_on = dated_tasks(reloaded(order.row).document, order.dates).retirement.ends_on
+    sentence = f"Keep your VMware licenses active until {date(retired_on)}."
+    assert sentence in dates_notice(order.version.new_dates.first()).text
+    assert sentence in client_page(order).text
+
+
+def test_notice_restates_the_time_without_security_updates_only_if_it_has_changed(team, alice):
+    today = create_project(team=team, plan=running_cluster(windows_server="2016"), by=alice)
+    change = plan_change(row=today, plan=replaced(today.document), by=alice)
+    order = Order(change, alice).accept()
+    offered = order.dates.delivery
+
+    def weeks_after_sending(delivery_on):
+        order.enter(delivery_on=delivery_on)
+        order.send()
+        text = dates_notice(order.version.new_dates.first()).text
+        return re.findall(r"security updates for about (\d+) weeks", text)
+
+    three_weeks_late = weeks_after_sending(offered + 3 * WEEK)
+    five_weeks_late = weeks_after_sending(offered + 5 * WEEK)
+
+    assert int(five_weeks_late[0]) - int(three_weeks_late[0]) == 2
+    assert weeks_after_sending(offered) == []
