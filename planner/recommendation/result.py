@@ -14,6 +14,7 @@ from planner.core.faults import check_choice
 from planner.core.health import describe_fault, remedy_for, serious_faults
 from planner.core.pending_purchases import with_marks
 from planner.core.plan import Plan
+from planner.offers.purchases import purchases
 from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.considerations import Consideration, considerations
 from planner.recommendation.declining import DeclinedChange, describe_declined
@@ -79,11 +80,15 @@ class Recommendation:
     def notes(self) -> tuple[str, ...]:
         """Return what the reader should know about the changes as a whole."""
         notes = []
-        if is_order(self._before.plan) and self._has_purchases:
+        if is_order(self._before.plan) and self._has_purchases and self.changes_order_list:
             notes.append(CHANGED_ORDER)
         if self.stopped_early:
             notes.append(STOPPED_EARLY)
         return tuple(notes)
+
+    @cached_property
+    def changes_order_list(self) -> bool:
+        return purchases(self._before.plan) != purchases(self._after.plan)
 
     @property
     def _has_purchases(self) -> bool:

@@ -109,6 +109,10 @@ def failure_comparison(plan: Plan, changed: Plan, titles: Sequence[str]) -> Tabl
     )
 
 
+def fail_alike(plan: Plan, changed: Plan) -> bool:
+    return _results(plan) == _results(changed)
+
+
 def _kinds_cell(plan: Plan, kinds: list[str]) -> TableCell:
     return TableCell(
         "Whole array" if kinds == ["array"] else capitalize(name_kinds(plan, kinds)), "strong"
