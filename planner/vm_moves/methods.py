@@ -5,7 +5,8 @@ from typing import Literal
 
 START_SOURCE = "Shut down the new VMs, and start the source VMs, which lack any newer data."
 SHORTER_CUTOVER = (
-    "choose a method that copies only the changes at cutover, such as Veeam Instant Recovery"
+    "choose a method with a shorter cutover, such as “Veeam Instant Recovery,” which starts each "
+    "VM before its disks are copied"
 )
 
 

@@ -204,13 +204,21 @@ def _is_redundant(case: FailureCase, cases: Sequence[FailureCase]) -> bool:
     severity = _severity(case)
     for other in cases:
         other_broken = other.impact.state.broken
-        if _severity(other) != severity or other_broken == broken:
+        if _severity(other) != severity:
+            continue
+        if other_broken == broken:  # A fabric with one switch is just another name for it.
+            if _has_fabric(case) and not _has_fabric(other):
+                return True
             continue
         if other_broken.sockets and not broken.sockets:
             continue
         if other_broken.is_within(broken):
             return True
     return False
+
+
+def _has_fabric(case: FailureCase) -> bool:
+    return any(group.part.kind == "fabric" for group in case.groups)
 
 
 def _severity(case: FailureCase) -> tuple[str, bool]:
