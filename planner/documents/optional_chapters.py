@@ -37,7 +37,6 @@ PLANNED_PARTS = {"design": "Design", "handover": "Operations"}
 
 # No signature or release depends on these chapters.
 CHAPTERS = {
-    "failures": "Double failures",
     "nodes": "Nodes and networks",
     "wiring": "Cabling and host networking",
     "storage": "Storage",

@@ -18,7 +18,7 @@ from planner.documents.chapters.own_decisions import (
     omitted_tests,
     window_statements,
 )
-from planner.documents.chapters.question_table import question_table
+from planner.documents.chapters.question_table import approver_questions
 from planner.documents.chapters.summary_tables import what_remains
 from planner.documents.chapters.task_table import deadline_notices, task_table
 from planner.documents.confirmed_values import confirmed_cluster_name
@@ -55,7 +55,7 @@ def approval_page(plan: Plan, report: Report, info: DocumentInfo) -> tuple[Block
 
     Open questions precede the signature, so the two may continue on a second page.
     """
-    questions = question_table(open_questions(report))
+    questions = approver_questions(open_questions(report))
     change = dated_tasks(plan, info.dates)
     opening = [Callout("Not chosen", NOT_CHOSEN, is_warning=True)] if info.is_not_chosen else []
     page_mm = page_height_mm(info, change_title(plan), change_subtitle(plan))

@@ -10,7 +10,7 @@ from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.documents.chapters.configuration import rows_table
 from planner.documents.chapters.confirmation_tables import confirmations
-from planner.documents.chapters.question_table import question_table
+from planner.documents.chapters.question_table import approver_questions, question_table
 from planner.documents.chapters.resilience import in_words
 from planner.documents.content.blocks import BLANK, Block, Section, Text
 from planner.documents.host_turns import host_turns
@@ -51,9 +51,9 @@ def approval(
         blocks.append(Text(f"The {subject} not included in the new cluster."))
     if plan.is_change:
         blocks += confirmations(plan)
-    blocks += question_table(questions)
     if plan.environment == "lab" or report.verdict == "not_buildable" or build_obstacle(plan):
-        return Section("", "Before the build", tuple(blocks))
+        return Section("", "Before the build", (*blocks, *question_table(questions)))
+    blocks += approver_questions(questions)
     has_findings = any(not finding.missing for finding in report.findings)
     sentences = (SCOPE, FINDINGS if has_findings else "", ADVICE if has_advice else "")
     blocks.append(Text(" ".join(filter(None, sentences))))
