@@ -3,18 +3,20 @@
 # The anchors that each renamed heading used to have, which bookmarks still use.
 FORMER_ANCHORS = {
     "new-plans": ("get-started", "first-plan", "other-ways-to-start", "choosing-the-job"),
-    "designing-a-new-cluster": ("wizard", "quick-start"),
-    "workload": ("requirements",),
+    "designing-a-new-cluster": ("wizard", "quick-start", "new-clusters"),
+    "entering-totals": ("requirements", "workload"),
     "importing-vms": ("import-vms",),
     "sizing-servers": ("servers",),
     "planning-networks-and-switches": ("networks",),
     "planning-storage": ("storage",),
     "setting-up-the-cluster-and-hosts": ("cluster",),
     "starting-from-a-vmware-export": (
+        "migrations",
         "what-replaces-vcenter",
         "choosing-a-replacement-for-vcenter",
     ),
     "improving-a-running-cluster": (
+        "running-clusters",
         "proposing-work-on-a-running-cluster",
         "printing-a-change-plan",
         "answering-the-guesses-that-matter",

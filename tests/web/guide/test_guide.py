@@ -107,10 +107,14 @@ def test_help_link_follows_from_the_place_of_a_page(path, title):
         ("plan-from-cluster", "Documenting an existing cluster"),
         ("plan-requirements-import", "Importing VMs"),
         ("plan-proposal-send", "Sending a proposal"),
+        ("plan-proposal-quote", "Importing a quote"),
+        ("plan-change", "Changing a cluster that you built"),
+        ("team-library-entry", "Setting up a team"),
+        ("mfa_activate_totp", "Securing your account"),
         ("plan-validation-as-built", "Finding configuration drift"),
     ],
 )
-def test_help_link_of_plan_page_leads_to_section_about_its_task(route, title):
+def test_help_link_of_page_leads_to_section_about_its_task(route, title):
     assert heading_at(help_url(route).partition("#")[2]) == title
 
 
