@@ -31,10 +31,6 @@ def beside():
     return replace(replace_servers(improved), windows_server="2025")
 
 
-def with_today(plan, field, value):
-    return replace(plan, baseline=with_value(plan.baseline, field, value))
-
-
 def with_unassigned_space(size_gib):
     volumes_gib = sum(volume.size_gib for volume in beside().storage.volumes)
     plan = with_value(beside(), "storage/volumes/*/file_system", "refs")  # It must be copied.
