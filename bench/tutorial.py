@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import io
 import os
+import re
 from collections.abc import Mapping
 from typing import Literal
 
@@ -17,7 +18,7 @@ from PIL import Image, ImageOps
 from playwright.sync_api import Page, expect, sync_playwright
 
 from bench.browser import ARGUMENTS, ROOT, WAIT_S, chromium, run_temporary_server, set_up
-from bench.entry import Hand, send
+from bench.entry import Hand
 
 DOCS = ROOT / "docs"
 WIDTH, HEIGHT = 1360, 1500  # tall enough that no pinned button bar covers a form
@@ -26,6 +27,7 @@ SIDE_MARGIN, BOTTOM_MARGIN, PAGE_GAP = 24, 12, 16
 SMOOTH_TEXT = ["--font-render-hinting=none", "--disable-lcd-text"]
 UPDATE_DELAY_MS = 800  # longer than any page waits for more typing before it updates
 PDF_CHAPTERS = ("Summary", "Stage 4: Storage")  # their first pages are shown beside the cover
+STEPS_BEFORE_PICTURE = 13  # The next one renames the NICs.
 
 RUNNING_EXAMPLE = "Running two-node cluster on iSCSI"
 WORKLOAD = {"Small: quantity": "24", "Medium: quantity": "10"}
@@ -84,6 +86,15 @@ class Reader(Hand):
             label = self.page.get_by_role("button", name="Next: ").inner_text()
             self.find_in_tutorial(label)
             self.press(label)
+
+    def follow(self, button: str) -> None:
+        self.find_in_tutorial(f"**{button}**")
+        self.press(button)
+
+    def open_stage(self, title: str) -> None:
+        stages = self.page.get_by_role("navigation", name="Stages")
+        with self.page.expect_navigation():
+            stages.get_by_role("link", name=re.compile(rf"^{title}\b")).click()
 
     def download(self, button: str) -> bytes:
         self.find_in_tutorial(f"**{button}**")
@@ -190,31 +201,60 @@ def simulate_failure(reader: Reader) -> None:
     reader.press("Simulate a failure")
     reader.select("link", "Fail HV01")
     reader.see("12 VMs restart on HV02 and HV03")
-    reader.take_picture("failure", down_to=".simulator .board")
+    reader.take_picture("failure", down_to=".simulator")
 
 
 def send_proposal(reader: Reader) -> str:
     """Price and publish the proposal, and return the client's link."""
-    reader.select("link", "Proposal")
-    reader.press("Create proposal")
-    reader.select("link", "Cover")
-    reader.enter({"Company name": "Example IT Services"})
-    reader.select("link", "Prices")
+    reader.open_stage("Proposal")
     reader.enter(PRICES)
-    reader.press("Save")
     reader.see("124,600")
-    reader.take_picture("prices", down_to="#prices table")
-    link = send(reader)
+    reader.take_picture("prices", down_to=".prices")
+    reader.continue_to("Text and terms")
+    reader.page.locator("summary", has_text="Cover").click()
+    reader.enter({"Company name": "Example IT Services"})
+    reader.continue_to("Send")
+    reader.follow("Publish and get link")
     reader.see("The client's link is ready")
     reader.files["sample-proposal.pdf"] = reader.download("Download proposal")
-    return link
+    return reader.page.get_by_role("textbox", name="Link URL").input_value()
 
 
-def open_as_client(reader: Reader, link: str) -> None:
+def accept_as_client(reader: Reader, link: str) -> None:
+    overview, session = reader.page.url.partition("proposal/")[0], reader.page.context.cookies()
     reader.page.context.clear_cookies()
     reader.page.goto(link)
-    reader.see("Accept proposal")
     reader.take_picture("client-page", down_to=".board")
+    form = reader.page.locator("form", has_text="Accept proposal")
+    form.get_by_label("Your name").fill("Jane Doe")
+    form.get_by_label("Your role").fill("CFO")
+    for checkbox in form.locator("[type=checkbox][required]").all():
+        checkbox.check()
+    reader.follow("Accept proposal")
+    reader.page.context.add_cookies(session)
+    reader.page.goto(overview)
+
+
+def order_and_build(reader: Reader) -> None:
+    reader.open_stage("Order")
+    reader.take_picture("order")
+    reader.follow("Mark as ordered")
+    reader.open_stage("Build")
+    with reader.page.expect_navigation():
+        reader.page.get_by_role("link", name=re.compile(r"^\d? ?Steps\b")).first.click()
+    reader.find_in_tutorial("**Done, next step**")
+    for _ in range(STEPS_BEFORE_PICTURE):
+        reader.page.get_by_role("button", name=re.compile(r"^Done.*, next step")).click()
+        reader.wait_for_update()
+    reader.take_picture("guided-build", down_to=".guided")
+
+
+def hand_over(reader: Reader) -> None:
+    reader.open_stage("Handover")
+    reader.follow("Mark as in operation")
+    reader.page.get_by_role("button", name="Mark as in operation since").click()
+    reader.see("Plan a change")
+    reader.take_picture("handover")
 
 
 def improve_running_cluster(reader: Reader) -> None:
@@ -253,10 +293,11 @@ def main() -> None:
         design_cluster(reader)
         download_build_plan(reader)
         simulate_failure(reader)
-        link = send_proposal(reader)
+        accept_as_client(reader, send_proposal(reader))
+        order_and_build(reader)
+        hand_over(reader)
         improve_running_cluster(reader)
         list_plans(reader)
-        open_as_client(reader, link)  # last, because it signs out
         browser.close()
     for name, content in reader.files.items():
         (DOCS / name).write_bytes(content)
