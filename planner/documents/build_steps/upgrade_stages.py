@@ -52,7 +52,7 @@ def _reinstall_plan(plan: Plan) -> Plan:
     This lets an upgrade reuse the installation, network and storage steps of a new build.
     """
     old_nodes = _nodes_to_upgrade(plan)
-    nodes = tuple(replace(node, windows_server=None) for node in old_nodes)
+    nodes = tuple(replace(node, windows_server=None, owned=True) for node in old_nodes)
     cluster = replace(plan.cluster, upgrade_from=None)
     # The remaining nodes have virtual switches that Network ATC did not create.
     setup = None if plan.network_setup == "network_atc" else plan.network_setup
