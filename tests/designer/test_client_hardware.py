@@ -39,7 +39,7 @@ def far_ends(node):
     [
         {"switches": 4},
         {"switches": 4, "storage": "S2D"},
-        {"switches": 4, "storage": "iSCSI, one subnet, standby controller"},
+        {"switches": 4, "storage": "iSCSI, Nimble HF20, one subnet, standby controller"},
         {"storage": "iSCSI, HPE Nimble HF20"},
         {"storage_cabling": "direct", "nodes": 2},
         {"storage_cabling": "direct", "storage": "FC"},

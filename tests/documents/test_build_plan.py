@@ -92,12 +92,12 @@ def titles_without(plan, *left_out):
 @pytest.mark.parametrize("key", CHAPTERS)
 def test_omitted_chapter_shortens_the_plan_and_is_listed_in_document_control(key):
     plan = example("iscsi-2node-2025")
-    whole, short = (
-        build_plan(plan, check(plan), replace(INFO, left_out=e)).sections for e in ((), (key,))
-    )
-    control = next(each for each in short if each.title == "Document control")
+    info = replace(INFO, left_out=(key,))
+    whole, short = (build_plan(plan, check(plan), each, "build").sections for each in (INFO, info))
+    design = build_plan(plan, check(plan), info, "design").sections
+    control = next(each for each in design if each.title == "Document control")
 
-    assert [e for e in whole if e.title != "Approval" and e.body not in [s.body for s in short]]
+    assert [e for e in whole if e.body not in [s.body for s in short]]
     assert control.body[0].text == f"{CHAPTERS[key]}."
 
 

@@ -35,7 +35,7 @@ def test_luns_are_listed_by_id():
 
 
 def test_engineer_gets_the_luns_in_order_and_with_their_mirror():
-    values = section(ROOMS, "Values").body
+    values = section(ROOMS, "For the storage team").body
     formatting = section(ROOMS, "Stage 4").body[-1]
 
     assert column(values, "LUN ID") == list("01234")

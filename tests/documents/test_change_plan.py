@@ -23,7 +23,7 @@ from planner.documents.content.document_info import Attempt
 from planner.documents.content.one_page import MM_PER_POINT
 from planner.documents.content.steps import StepBlock
 from planner.documents.netbox.mapping import netbox_objects
-from planner.documents.open_questions import open_questions
+from planner.documents.open_questions import due_questions
 from planner.documents.printing import build_plan_document
 from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.registers import register_workbook
@@ -235,7 +235,7 @@ def test_only_open_questions_take_a_summary_to_a_second_page(setter, paper):
     for plan in (change("drawn"), change("new_servers")):
         first, second = page_texts(build_plan_document(plan, info, "summary"))
 
-        questions = open_questions(check(plan))
+        questions = due_questions(check(plan), "order")
         caption = f"{len(questions)} open questions"
         assert caption in first or second.startswith(f"Approval {caption}")
         assert second.index(questions[-1].text) < second.lower().index("approved by")

@@ -130,7 +130,7 @@ def test_load_balancing_is_paused_when_the_work_on_nodes_begins(make, action):
     pause, restore = (step for step in steps if BALANCER in step.how)
 
     assert pause is next(step for step in steps if step.action == action)
-    assert restore is steps[-1]
+    assert restore is steps[-2]  # before the handover
     running_nodes = [node.name for node in change_plan(plan).tasks[0].before.nodes]
     assert any(name in pause.how.partition(BALANCER)[0] for name in running_nodes)
     assert "already 0" in pause.how

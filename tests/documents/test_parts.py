@@ -16,7 +16,7 @@ from planner.core.paths import map_parts
 from planner.documents.chapters.bill_of_materials import materials
 from planner.documents.chapters.summary_failures import failures_by_kind
 from planner.documents.chapters.summary_tables import purchase_table
-from planner.documents.chapters.values import values
+from planner.documents.chapters.values import REPEATED_LUNS, values
 from planner.documents.chapters.wiring import cabling
 from planner.documents.content.blocks import Bullets, Panels, Table
 from planner.documents.optional_chapters import PARTS
@@ -55,8 +55,9 @@ def tables_in(blocks):
     return {each.caption: each for each in blocks if isinstance(each, Table)}
 
 
-def test_parts_add_up_to_the_whole():
-    _, *parts = (build_plan_document(DEFAULT, INFO, key).sections for key in PARTS)
+def test_parts_add_up_to_the_whole_apart_from_the_repeated_luns():
+    info = replace(INFO, left_out=(REPEATED_LUNS,))
+    _, *parts = (build_plan_document(DEFAULT, info, key).sections for key in PARTS)
     whole = build_plan_document(DEFAULT, INFO).sections
 
     assert sum(parts, ()) == whole

@@ -153,15 +153,11 @@ def test_iscsi_prerequisites_list_target_initiators_and_luns():
     ]
 
 
-def test_prerequisites_request_accounts_that_can_create_fibre_channel_zones_and_file_shares():
-    """The build steps create the zones, file shares and witness share themselves.
-
-    The prerequisites therefore only need to ask for permission to create them.
-    """
+def test_prerequisites_name_the_switches_to_zone_and_request_an_account_for_file_shares():
     fabrics, share = example("fc-8node-2025"), storage(a_plan(a_node("HV1")), type="smb")
 
     assert (
-        "The build team has an account that can create zones on FC-A-A, FC-A-B, FC-B-A and FC-B-B"
+        "The nodes' zones are created and activated on FC-A-A, FC-A-B, FC-B-A and FC-B-B"
         in asked(fabrics, "storage")
     )
     assert (

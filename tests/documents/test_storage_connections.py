@@ -22,7 +22,7 @@ SMB, FC, POOL = "answers:2012r2-smb", "answers:2008r2-fc", "design:switchless_20
         ("wizard:0", "A0 and B0 of FS01"),
         (FC, "Do not connect SAN-A to SAN-B"),
         (FC, "which WWPN is logged in on each switch port"),
-        (FC, "Ask the storage team for the WWPNs of the ports on SAN01."),
+        (FC, "Read the WWPNs of the ports on SAN01 in its console."),
         (FC, "such as HV01_HBA1 and SAN01_A0."),
         (POOL, "two directly connected"),
         (POOL, "Run Resize-StorageTier on the volume's tier."),

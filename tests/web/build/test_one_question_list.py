@@ -22,7 +22,7 @@ from tests.support.projects import reloaded
 from tests.support.running import running_cluster
 
 PAGES = ("plan-wizard-result", "plan-questions", "plan-documents-print")
-COUNTS = {"new": 10, "running": 8, "change": 10, "migration": 3}
+COUNTS = {"new": 11, "running": 8, "change": 10, "migration": 4}
 
 
 @pytest.fixture
@@ -115,6 +115,7 @@ FORM_ANSWERS = {  # by label
     "Update source": "WSUS",
     "Backup product": "Veeam",
     "Monitoring product": "PRTG",
+    "Vendor supports the design": "yes",
 }
 DOMAIN = {"domain": "harbor.example", "dns_servers": "192.168.10.5, 192.168.10.6"}
 
@@ -271,6 +272,7 @@ def test_nothing_answered_in_the_wizard_is_asked_again(web, create, job, guesses
         submit(web, page, answers)
     questions = web.get(reverse("plan-questions", args=[row.code])).context["questions"]
     topics = [question for question in questions if not question.guess]
-    assert {field for topic in topics for _, field in topic.missing} == NOT_IN_WIZARD
+    before_order = {"supports_design"} if job == "new" else set()
+    assert {field for topic in topics for _, field in topic.missing} == NOT_IN_WIZARD | before_order
     assert [question.text for question in questions if "model" in question.text] == []
     assert [question.key for question in questions if question.guess] == guesses

@@ -86,12 +86,13 @@ def test_send_and_order_follow_the_stage_of_the_project(web, row, alice):
     accept(release, alice, "A")
     order = visit(web, order_url)
     assert [question.text for question in order.response.context["due_questions"]] == FOR_ORDER
-    questions = order.follow("Answer 6 open questions")
-    assert questions.texts("//*[@id='open-questions']//li//p[1]")[:6] == FOR_ORDER
+    questions = order.follow("Answer 7 open questions")
+    assert questions.texts("//*[@id='open-questions']//li//p[1]")[:7] == FOR_ORDER
     assert due_on(web, row, "plan-proposal-send") == FOR_ORDER
 
     enter_stage(row=reloaded(row), stage="ordered", by=alice)
-    assert due_on(web, row, "plan-proposal-send") == FOR_BUILD
+    after_order = [text for text in FOR_BUILD if "vendor support" not in text]
+    assert due_on(web, row, "plan-proposal-send") == after_order
     order = visit(web, order_url)
     assert order.response.context["due_questions"] == []
     assert "before ordering" not in order.text
