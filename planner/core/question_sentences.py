@@ -42,6 +42,8 @@ QUESTIONS = {  # for the values that new plans usually lack, by "Class.field" or
     "Storage.type": "Which type of storage does the cluster use?",
     "StorageArray.certification": "Is the storage certified?",
     "StorageArray.ports": "Which controllers and ports does the storage have?",
+    "StorageArray.single_subnet": "Do all of the array's iSCSI ports share one subnet?",
+    "StorageArray.single_subnet_support": "Does the array's vendor support one iSCSI subnet?",
     "StorageArray.usable_gib": "How much usable capacity does the storage have?",
     "StorageArray.free_gib": "How much of the storage is free today?",
     "Volume.used_gib": "How much of each volume is in use?",
