@@ -147,7 +147,7 @@ class StorageForm(StepForm):
         if len(models) <= 1:
             model = TextField("Array model (optional)")
             self.ask("array", model, common(models), plain_label="Array model")
-        storage_controllers.ask(self, self.storage_type)
+        self.controllers_layout = storage_controllers.ask(self, self.storage_type)
         self.ask_if_owned(
             "owns_storage", "The client already owns this storage", arrays, answers.owns_storage
         )
@@ -232,7 +232,7 @@ class StorageForm(StepForm):
         if name == "subnets":
             return self.subnets.layout()
         if name == "controllers":
-            return Live("controllers-choice", choice(name))
+            return self.controllers_layout
         if isinstance(self.fields[name], Choice):
             return choice(name)
         if isinstance(self.fields[name], Checkbox):

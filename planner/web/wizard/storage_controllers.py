@@ -3,25 +3,29 @@
 from typing import Any
 
 from planner.core.array_types import is_active_passive, is_single_controller_nas
+from planner.core.assumptions import assumed_fields
 from planner.core.guessed_hardware import has_guessed_controllers
 from planner.designer.questions.shared_storage import controllers
+from planner.designer.stages.controllers import STANDBY
 from planner.schema import StorageArray
 from planner.web.wizard.fields import Choice, Option
+from planner.web.wizard.layout import Live
 from planner.web.wizard.step_form import StepForm
+from planner.web.wizard.suggested_choice import suggested_layout
 
 CONTROLLERS = {"1": "One", "2": "Two", "standby": "Two, one on standby"}
-CHOSEN_TWO = "two"
 
 
-def ask(form: StepForm, storage_type: str | None) -> None:
-    """Preselect the stored number, unless it is a guess about the client's array."""
-    arrays = form.plan.storage.arrays
-    if not arrays:
-        count = "2"
-    elif any(has_guessed_controllers(form.plan, array) for array in arrays):
-        count = ""
-    else:
-        count = str(controllers(form.plan) or "")
+def ask(form: StepForm, storage_type: str | None) -> Live:
+    """Add the question, and return its layout.
+
+    A browser sends a preselected radio button just like one that the user selected. To tell them
+    apart, the page also sends what was preselected, for as long as the user leaves it alone.
+    """
+    selection = _for_typed_model(form, storage_type) or _stored_selection(form)
+    is_untouched = form.sent.get("controllers") == form.sent.get("controllers_suggested")
+    if is_untouched and "controllers" in form.sent:
+        form.override_input("controllers", selection)
     reasons = {}
     # A file server has no standby controller, but what the plan already says stays selectable.
     is_stored_with_standby = form.answers.standby and form.plan.storage.type == "smb"
@@ -32,35 +36,43 @@ def ask(form: StepForm, storage_type: str | None) -> None:
         Option(value, label, unavailable=reasons.get(value, ""))
         for value, label in CONTROLLERS.items()
     ]
-    if count and count not in CONTROLLERS:
-        options.append(Option(count, count))
-    selection = "standby" if form.answers.standby else count
-    suggested = _for_typed_model(form, storage_type)
-    if suggested and count == "2" and not form.answers.standby:
-        # A "2" that was merely preselected must not count as the answer for this model.
-        selection = suggested
-        options[1] = options[1]._replace(value=CHOSEN_TWO)
-        if form.sent.get("controllers") == "2":
-            form.override_input("controllers", selection)
-    elif form.sent.get("controllers") == CHOSEN_TWO:
-        form.override_input("controllers", "2")
+    if selection and selection not in CONTROLLERS:
+        options.append(Option(selection, selection))
     form.ask("controllers", Choice("Controllers", options), selection)
+    return suggested_layout("controllers", selection if is_untouched else "")
+
+
+def _stored_selection(form: StepForm) -> str:
+    """Return what the plan says, unless it is a guess about the client's array."""
+    arrays = form.plan.storage.arrays
+    if form.answers.standby:
+        return "standby"
+    if any(has_guessed_controllers(form.plan, array) for array in arrays):
+        return ""
+    return str(controllers(form.plan) or "") if arrays else "2"
 
 
 def _for_typed_model(form: StepForm, storage_type: str | None) -> str:
     """Return the selection that a newly typed model implies, or "" if it implies no other."""
-    if form.answers.controllers or form.plan.is_change:
+    plan, answers = form.plan, form.answers
+    is_answered = answers.controllers or (answers.standby and STANDBY not in assumed_fields(plan))
+    if is_answered or plan.is_change or "array" not in form.sent or not _stored_selection(form):
         return ""
-    arrays = form.plan.storage.arrays
-    typed = StorageArray(name="", model=form.sent.get("array"))
-    if is_single_controller_nas(typed) and not any(map(is_single_controller_nas, arrays)):
-        return "1"
-    is_direct = storage_type == "iscsi" and form.sent.get("storage_cabling") == "direct"
-    was_passive = any(is_active_passive(array, form.plan.type_of(array)) for array in arrays)
-    is_passive = is_active_passive(typed, storage_type)
-    return (
-        "standby" if is_passive and not (was_passive or is_direct or form.plan.is_existing) else ""
-    )
+
+    def usual(array: StorageArray, kind: str | None, cabling: str | None) -> str:
+        if is_single_controller_nas(array):
+            return "1"
+        has_own_addresses = kind == "iscsi" and cabling == "direct"
+        if is_active_passive(array, kind) and not (has_own_addresses or plan.is_existing):
+            return "standby"
+        return "2"
+
+    typed = StorageArray(name="", model=form.sent["array"])
+    selection = usual(typed, storage_type, form.sent.get("storage_cabling"))
+    former = [
+        usual(array, plan.type_of(array), answers.storage_cabling) for array in plan.storage.arrays
+    ]
+    return "" if selection in former else selection
 
 
 def _deselect_standby(form: StepForm) -> None:
@@ -76,5 +88,5 @@ def changed_answers(form: StepForm) -> dict[str, Any]:
     is_confirmed = form.is_changed("owns_storage") and selection in CONTROLLERS
     if not selection or not (form.is_changed("controllers") or is_confirmed):
         return {}
-    count = 2 if selection in ("standby", CHOSEN_TWO) else int(selection)
+    count = 2 if selection == "standby" else int(selection)
     return {"controllers": count, "standby": selection == "standby"}

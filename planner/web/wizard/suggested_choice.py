@@ -36,5 +36,9 @@ class SuggestedChoice:
             form.data = {**form.data, self.name: self.suggestion}
 
     def layout(self) -> Live:
-        marker = Include("wizard/_suggested_choice.html", suggested=self)
-        return Live(f"{self.name}-choice", choice(self.name), marker)
+        return suggested_layout(self.name, self.suggestion)
+
+
+def suggested_layout(name: str, suggestion: str) -> Live:
+    marker = Include("wizard/_suggested_choice.html", name=name, suggestion=suggestion)
+    return Live(f"{name}-choice", choice(name), marker)

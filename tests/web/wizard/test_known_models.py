@@ -73,7 +73,7 @@ def test_array_model_of_another_type_is_questioned(web, row):
     assert now(row).storage.arrays[0].model == "Northwind 200 16Gb Fibre Channel"
 
 
-@pytest.mark.parametrize(("selection", "expected"), [({}, 1), ({"controllers": "two"}, 2)])
+@pytest.mark.parametrize(("selection", "expected"), [({}, 1), ({"controllers": "2"}, 2)])
 def test_nas_gets_one_controller_unless_two_are_selected(web, row, selection, expected):
     page = open_step(web, row, "storage").submit("Check", array="Synology DS1821+")
     assert page.values["controllers"] == "1"
@@ -82,7 +82,7 @@ def test_nas_gets_one_controller_unless_two_are_selected(web, row, selection, ex
     assert controllers(now(row)) == expected
 
 
-@pytest.mark.parametrize(("selection", "expected"), [({}, "B"), ({"controllers": "two"}, None)])
+@pytest.mark.parametrize(("selection", "expected"), [({}, "B"), ({"controllers": "2"}, None)])
 def test_active_passive_model_gets_a_standby_controller_unless_two_are_selected(
     web, row, selection, expected
 ):
@@ -94,3 +94,26 @@ def test_active_passive_model_gets_a_standby_controller_unless_two_are_selected(
     array = now(row).storage.arrays[0]
     assert array.standby_controller == expected
     assert [bool(port.address) for port in array.ports] == [True, True, *[not expected] * 2]
+
+
+@pytest.mark.parametrize("is_saved", [False, True])
+@pytest.mark.parametrize("model", ["Synology SA3400D", "Synology DS1821+"])
+def test_suggested_controllers_follow_a_corrected_model(web, row, model, is_saved):
+    page = open_step(web, row, "storage").submit("Check", array=model)
+    if is_saved:
+        page.apply()
+        page = open_step(web, row, "storage")
+
+    page = page.submit("Check", array="Dell ME5024")
+    assert page.values["controllers"] == "2"
+
+    page.apply()
+    assert (controllers(now(row)), now(row).storage.arrays[0].standby_controller) == (2, None)
+
+
+def test_selected_controllers_outlast_a_corrected_model(web, row):
+    page = open_step(web, row, "storage").submit("Check", controllers="standby")
+
+    page.submit("Check", array="Synology DS1821+").apply()
+
+    assert now(row).storage.arrays[0].standby_controller == "B"
