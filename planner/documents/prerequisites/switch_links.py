@@ -154,7 +154,8 @@ def _loops(plan: Plan, links: Sequence[SwitchLink]) -> Iterator[Prerequisite]:
         )
     elif private_networks and loop_switches & uplink_switches:
         details.append(
-            f"Otherwise, block an uplink, never the link for {and_list(private_networks)} traffic."
+            "Otherwise, STP must block an uplink, never the link for "
+            f"{and_list(private_networks)} traffic."
         )
     yield need(
         f"Loops through {_names(plan, loop_switches)} are prevented by MLAG, RSTP or MSTP", *details
