@@ -4,7 +4,7 @@
 FORMER_ANCHORS = {
     "new-plans": ("get-started", "first-plan", "other-ways-to-start", "choosing-the-job"),
     "designing-a-new-cluster": ("wizard", "quick-start", "new-clusters"),
-    "entering-totals": ("requirements", "workload"),
+    "entering-the-workload": ("requirements", "workload", "entering-totals"),
     "importing-vms": ("import-vms",),
     "sizing-servers": ("servers",),
     "planning-networks-and-switches": ("networks",),

@@ -168,6 +168,7 @@ def test_page_header_links_to_matching_guide_section(client, db, page, address):
     [
         ("iscsi-2node-2025", "designing-a-new-cluster"),
         ("running-2node-2022", "improving-a-running-cluster"),
+        ("kept-host-2025", "migrating-from-standalone-hyper-v-hosts"),
     ],
 )
 def test_wizard_links_to_the_help_for_its_job(web, team, alice, name, anchor):
