@@ -198,7 +198,8 @@ def render_pages(pdf: bytes) -> Image.Image:
 
 
 def simulate_failure(reader: Reader) -> None:
-    reader.press("Simulate a failure")
+    reader.open_stage("Checks")
+    reader.select("link", "Failures")
     reader.select("link", "Fail HV01")
     reader.see("12 VMs restart on HV02 and HV03")
     reader.take_picture("failure", down_to=".simulator")
