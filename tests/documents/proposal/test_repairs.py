@@ -11,12 +11,14 @@ from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.proposal.english.summary import work_warnings
 from planner.recommendation import recommend
-from planner.schema import MaintenanceWindow, OwnWork, TaskEdit, Witness
+from planner.schema import MaintenanceWindow, OwnWork, TaskEdit, Vm, Witness
 from tests.change_plan.test_repairs import more_memory
 from tests.change_plan.test_urgent_work import extension
 from tests.documents.change_steps.changes import change, sound
 from tests.documents.proposal.test_running_cluster import first_table, prepared
 from tests.support.faults import NODE_DOWN, WITNESS, fault
+from tests.support.printed_jobs import changed
+from tests.support.requests import chapters
 from tests.support.running import running_cluster
 
 BY_VENDOR = OwnWork(edits=(TaskEdit(name="repair.node_down", done_by="Acme Support"),))
@@ -107,3 +109,13 @@ def test_new_cards_are_credited_where_the_switches_stay():
     rows = first_table([effects_table(prepared(recommend(today).plan).proposal)])
 
     assert "network cards" in rows["A switch fails"][1]
+
+
+@pytest.mark.parametrize(("added", "is_explained"), [(4, True), (0, False)])
+def test_load_afterward_is_explained_by_the_new_vms(added, is_explained):
+    change = changed(add_nodes=1)
+    new_vms = [Vm(name="ERP", count=added, vcpus=8, memory_gib=64)] if added else []
+
+    first_page = chapters(replace(change, vms=(*change.vms, *new_vms)))[""]
+
+    assert ("includes four new VMs" in first_page) is is_explained
