@@ -21,6 +21,8 @@ from tests.change_plan.test_tasks import more_memory
 from tests.documents.corpus import sheets_of, texts_of
 from tests.documents.replacements import SOUND, replacement
 from tests.support.offers import offer_for
+from tests.support.printed_jobs import all_steps, step_text
+from tests.support.requests import request_for, with_backup
 from tests.support.running import running_cluster
 
 BALANCER = "AutoBalancerMode"
@@ -155,3 +157,11 @@ def test_test_migration_of_a_large_disk_is_the_clients_rehearsal():
     (issue,) = offered_work(proposal_for(plan), "A").issues
 
     assert issue.is_client_duty
+
+
+def test_backup_server_that_we_supply_is_racked_before_it_is_used():
+    plan = with_backup(request_for())
+
+    (step,) = (step for step in all_steps(plan) if step.key == "test-backup")
+
+    assert "Rack the backup server" in step_text(step)
