@@ -155,7 +155,7 @@ def _server_changes(before: Plan, after: Plan) -> Iterator[str]:
         )
 
     if added:
-        all_servers = f"the {len(pairs)} existing servers"
+        all_servers = f"the {len(pairs)} other servers"
     elif removed:
         all_servers = f"the {len(pairs)} remaining servers"
     else:

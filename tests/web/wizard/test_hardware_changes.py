@@ -32,7 +32,7 @@ def sentences(before, after):
             {"storage": "FC", "nodes": 4},
             [
                 "Add 1 server (2 * 16-core CPUs, 512 GiB of memory, 4 NIC ports, 2 HBA ports).",
-                "Add 6 HBA ports: 2 * 32 Gbit/s Fibre Channel in each of the 3 existing servers.",
+                "Add 6 HBA ports: 2 * 32 Gbit/s Fibre Channel in each of the 3 other servers.",
                 "Change the storage array from iSCSI to Fibre Channel.",
                 "Add 2 Fibre Channel switches (8 ports, 32 Gbit/s).",
                 "Add 2 * 16-core licenses for Windows Server 2025 Datacenter.",
