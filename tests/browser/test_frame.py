@@ -44,7 +44,7 @@ def test_every_kind_of_link_saves_the_step(page, team, alice):
         (None, "Each IP address", f"{root}networks/interfaces/"),
         (None, "Share", f"{root}access/"),
         (None, "Plans", "/plans/"),
-        ("Alice", "Help", "/guide/#improving-a-running-cluster"),
+        ("Alice", "Help", "/guide/#planning-networks-and-switches"),
         ("Alice", "Account", "/account/"),
         ("Option A", "Option B", other.get_absolute_url() + STEP),
         (None, "Today", today.get_absolute_url() + STEP),

@@ -61,7 +61,7 @@ def addresses(plan):
 @pytest.mark.parametrize(
     ("given", "fields"),
     [
-        ({"windows_server": "2025"}, {"windows_server"}),
+        ({"windows_server": "2025"}, {"windows_server", "storage/arrays/*/supports_design"}),
         ({"domain": "ad.fabrikam.com"}, {"directory/domain"}),
         ({"vlan": 999}, {"networks/*/vlan"}),
         ({"dns_servers": ("10.9.9.9",)}, {"directory/dns_servers", "networks/*/dns_servers"}),

@@ -41,7 +41,8 @@ def changes(page, plan):
         typed = {name: "1536" for name in page.values if name.endswith("_memory")}
         return typed, with_nodes(plan, ("memory_gib",), 1536)
     if page.step == "storage" and plan.storage.arrays:
-        other = {"vendor": "HPE", "model": "MSA 2070", "certification": None}  # not looked up yet
+        unconfirmed = {"certification": None, "supports_design": None}
+        other = {"vendor": "HPE", "model": "MSA 2070", **unconfirmed}
         arrays = tuple(replace(array, **other) for array in plan.storage.arrays)
         return {"array": "HPE MSA 2070"}, replace_at(plan, ("storage", "arrays"), arrays)
     if page.step == "storage":
