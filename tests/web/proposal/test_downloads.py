@@ -6,6 +6,7 @@ from django.urls import reverse
 from planner.models import Guest, OfferDocument
 from planner.services import jobs
 from planner.services.documents import exports
+from tests.support.jobs import job_at, open_page
 from tests.support.pages import form_data
 from tests.web.proposal.test_proposal import priced
 
@@ -38,6 +39,15 @@ def test_download_serves_prerendered_pdf(web, row, proposal_url):
 
     assert file.content == web.get(f"{proposal_url}proposal.pdf").content == b"%PDF-"
     assert "-proposal-draft-" in file["Content-Disposition"]
+
+
+@pytest.mark.parametrize(
+    ("stage", "label"), [("sent", "Download proposal"), ("accepted", "Download draft")]
+)
+def test_header_does_not_offer_the_draft_as_the_accepted_proposal(web, team, alice, stage, label):
+    page = open_page(web, "plan-proposal-send", job_at(stage, team, alice))
+
+    assert page.texts("//header//form[@class='download-pdf']/button") == [label]
 
 
 def test_incomplete_proposal_is_not_prerendered(web, row, proposal_url):
