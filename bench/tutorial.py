@@ -199,7 +199,8 @@ def render_pages(pdf: bytes) -> Image.Image:
 
 def simulate_failure(reader: Reader) -> None:
     reader.open_stage("Checks")
-    reader.select("link", "Failures")
+    with reader.page.expect_navigation():
+        reader.page.get_by_role("link", name="Failures").first.click()
     reader.select("link", "Fail HV01")
     reader.see("12 VMs restart on HV02 and HV03")
     reader.take_picture("failure", down_to=".simulator")
