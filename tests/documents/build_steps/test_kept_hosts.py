@@ -70,6 +70,15 @@ def test_host_is_emptied_before_setup_and_its_storage_validated_before_it_joins(
     assert not any(step.script for step in own.values())
 
 
+@pytest.mark.parametrize(("version", "has_virtual_tpm"), [("2012r2", False), ("2016", True)])
+def test_certificates_are_saved_only_if_the_host_can_have_a_virtual_tpm(version, has_virtual_tpm):
+    plan = one_kept_host(hosts=[HOST | {"windows_server": version}])
+
+    actions = [step.action for step in listed(plan)]
+
+    assert ("save-host-certificates" in actions) == has_virtual_tpm
+
+
 @each_site
 def test_steps_name_no_node_before_its_turn(site):
     plan, _ = site_named(site)

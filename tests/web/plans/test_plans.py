@@ -488,13 +488,15 @@ def test_removing_vm_changed_by_colleague_reports_conflict(web, stored, bob):
     assert snapshot(PlanRow.objects.get()).vms == theirs.vms
 
 
-def test_copying_vm_merges_with_concurrent_removal(web, stored, bob):
+@pytest.mark.parametrize("is_last", [False, True])
+def test_copying_vm_merges_with_concurrent_removal(web, stored, bob, is_last):
     row = stored()
     plan = snapshot(row)
     save_plan(row=row, plan=replace(plan, vms=plan.vms[1:]), version=1, by=bob)
-    data = {"version": "1", "was": plan.vms[1].name}
+    number = len(plan.vms) if is_last else 1
+    data = {"version": "1", "was": plan.vms[-1 if is_last else 1].name}
 
-    web.post(url("plan-item-copy", row, "requirements", "vms", 1), data)
+    web.post(url("plan-item-copy", row, "requirements", "vms", number), data)
 
     now = snapshot(PlanRow.objects.get()).vms
     assert (now[:-1], len(now)) == (plan.vms[1:], len(plan.vms))

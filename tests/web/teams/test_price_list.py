@@ -152,6 +152,18 @@ def test_invalid_price_row_shows_errors_and_saves_nothing(team, post):
     assert not price_list(team)
 
 
+def test_only_the_add_button_adds_a_row(post):
+    def count_rows(page):
+        return sum(name.endswith("-name") for name in form_data(page))
+
+    pasted = post(**{"paste-prices": "1", "prices-text": PASTED})
+    extended = post(pasted, **{"add-prices": "1"})
+    refused = post(pasted, **{"prices-0-price": "no idea"})
+
+    assert count_rows(extended) == count_rows(pasted) + 1
+    assert count_rows(refused) == count_rows(pasted)
+
+
 def test_stale_price_list_form_does_not_overwrite_concurrent_change(team, post):
     row = {"prices-total": 1, "prices-0-name": "SN3600B", "prices-0-kind": "switch"}
     post(**row)
