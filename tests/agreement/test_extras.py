@@ -72,6 +72,7 @@ def our_steps(job):
     return {key for key, owner in job.owners.items() if owner == "The engineer"}
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("kind", NEEDS)
 def test_all_outputs_agree_on_what_is_sold(web, team, alice, kind):
     job = Job(enter_request(web, stored(design(kind), team, alice), alice), alice)
@@ -95,6 +96,7 @@ def test_all_outputs_agree_on_what_is_sold(web, team, alice, kind):
         assert "A backup system" not in text
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("kind", ["hyper_v_migration", "vmware_migration", "kept_hosts"])
 def test_waves_move_the_physical_server_but_no_new_vm(web, team, alice, kind):
     job = Job(enter_request(web, stored(design(kind), team, alice), alice), alice)
@@ -114,6 +116,7 @@ def test_waves_move_the_physical_server_but_no_new_vm(web, team, alice, kind):
     assert "Files" not in text_of(creation)
 
 
+@pytest.mark.slow
 def test_order_has_only_the_purchases_of_the_accepted_option(web, team, alice):
     first = stored(design("hyper_v_migration"), team, alice)
     second = add_option(row=first, by=alice)
@@ -130,6 +133,7 @@ def test_order_has_only_the_purchases_of_the_accepted_option(web, team, alice):
     assert with_site.ordered == BACKUP
 
 
+@pytest.mark.slow
 def test_orders_of_two_clusters_add_up_to_the_proposal(team, alice):
     other = second_cluster(team, alice, whole_request())
     other = save(other, alice, lambda plan: with_backup(plan, days=90, months=0))
@@ -152,6 +156,7 @@ def test_orders_of_two_clusters_add_up_to_the_proposal(team, alice):
     assert [our_steps(each) for each in jobs] == [set(STEP_OF.values())] * 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "wish"),
     [
@@ -177,6 +182,7 @@ def test_later_change_inherits_backup_and_replicas_and_buys_neither(web, team, a
     assert "A backup system" not in job.plan_text
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("copy", [copy_of, from_template])
 @pytest.mark.parametrize("fields", [{}, {"with_vms": "on"}], ids=["design", "with_vms"])
 def test_another_client_gets_none_of_the_values(web, team, alice, copy, fields):
@@ -189,6 +195,7 @@ def test_another_client_gets_none_of_the_values(web, team, alice, copy, fields):
     assert Job(row, alice).purchases == {}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_selected", [True, False])
 def test_optional_lines_count_only_if_the_client_selects_them(team, alice, is_selected):
     job = Job(stored(whole_request(), team, alice), alice).price(*GOODS, *SERVICES)
@@ -225,6 +232,7 @@ def import_quote(web, job, last_row, last_use=None):
     review.answer(answers | {"markup-hardware": "10", "markup-licences": "20"}).save()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "use"),
     [("PowerEdge R660", None), ("Recovery host R660", "hardware")],
@@ -270,6 +278,7 @@ def test_api_takes_and_returns_the_values(client, team, alice):
     assert {line["supplies"]: line["quantity"]["A"] for line in lines} == GOODS | SERVICES
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["new_cluster", "replacement", "in_place"])
 def test_no_draft_assumes_two_feeds_after_the_client_denied_them(web, team, alice, kind):
     plan = on_client_switches() if kind == "new_cluster" else with_backup(design(kind))
