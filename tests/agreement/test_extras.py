@@ -72,7 +72,7 @@ def our_steps(job):
     return {key for key, owner in job.owners.items() if owner == "The engineer"}
 
 
-@pytest.mark.sampled(1)
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", NEEDS)
 def test_all_outputs_agree_on_what_is_sold(web, team, alice, kind):
     job = Job(enter_request(web, stored(design(kind), team, alice), alice), alice)
