@@ -14,6 +14,7 @@ from planner.change_plan.work import AddTemporaryController
 from planner.core.assumptions import is_assumed
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
+from planner.core.vm_origins import migrated_rows
 from planner.rules.checks.identity.directory import directory_starts_without_cluster
 
 IN_TURNS = ("update_vm_versions", "change_settings")  # The VMs need not be off at the same time.
@@ -103,5 +104,6 @@ def _has_all_controllers(cluster: Plan) -> bool:
 
 @once_per_plan
 def controller_vms(cluster: Plan) -> frozenset[str]:
-    rows = [vm for vm in cluster.vms if is_domain_controller(vm.name, vm.roles)]
+    """Return the domain controllers, without those that are created after a migration."""
+    rows = [vm for vm in migrated_rows(cluster) if is_domain_controller(vm.name, vm.roles)]
     return frozenset(name for vm in rows for name in instance_names(vm))

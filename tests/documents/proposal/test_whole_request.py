@@ -7,6 +7,7 @@ import pytest
 
 from planner.analysis.backup_storage import backup_tb
 from planner.change_plan import change_plan
+from planner.change_plan.work import AddTemporaryController
 from planner.core.baseline import start_change
 from planner.documents.build_steps import steps
 from planner.documents.proposal.english.side_purchases import extra_of
@@ -131,6 +132,16 @@ def test_new_vm_is_sized_and_licensed_but_joins_no_wave(job):
     assert "SQL01" in text_of(step_named(plan, "create-new-vms"))
     assert "You will create one new VM" in solution(plan)
     assert "We will create one new VM" in solution(plan, "new_vms")
+
+
+@for_both_migrations
+@pytest.mark.parametrize(("origin", "needs_another"), [("new", True), ("physical", False)])
+def test_new_domain_controller_cannot_stand_in_during_a_wave(job, origin, needs_another):
+    vms = f"DC01: 1 x 2/4/80 physical; DC02: 1 x 2/4/80 {origin}; Web: 7 x 2/8/120"
+
+    tasks = change_plan(request_for(job, vms=vms, domain_controllers="inside")).tasks
+
+    assert any(isinstance(task.work, AddTemporaryController) for task in tasks) == needs_another
 
 
 def test_origin_means_nothing_in_a_new_cluster():
