@@ -33,7 +33,7 @@ def immovable_vms(plan: Plan) -> Iterator[ImmovableVm]:
         name = move.member.name
         vm = vm_instances(plan)[name].vm
         issues = dict.fromkeys((*move.group.blockers, *_ties_to_host(plan, vm)))
-        if not issues or "physical" in move.member.issues:
+        if not issues or move.member.is_physical:
             continue
         are_kept = [bool(host.becomes_node) for host in hosts_of(plan, vm)]
         if any(are_kept):

@@ -30,6 +30,10 @@ class WaveMember:
     has_unattached_disks: bool = False  # after its conversion
 
     @property
+    def is_physical(self) -> bool:
+        return "physical" in self.issues
+
+    @property
     def cutover_gib(self) -> float:
         return self.data_gib * (CHANGED_SHARE if METHODS[self.method].changes_only else 1)
 

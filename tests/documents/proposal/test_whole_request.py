@@ -144,6 +144,21 @@ def test_new_domain_controller_cannot_stand_in_during_a_wave(job, origin, needs_
     assert any(isinstance(task.work, AddTemporaryController) for task in tasks) == needs_another
 
 
+@pytest.mark.parametrize(
+    ("job", "original"),
+    [("hyper_v_migration", "physical server"), ("vmware_migration", "original VM or server")],
+)
+def test_rollback_starts_the_physical_server_among_vms(job, original):
+    plan = request_for(job, vms="Web: 7 x 2/8/120; Imaging: 1 x 4/24/3000 physical")
+
+    (wave,) = (task for task in change_plan(plan).waves if task.work.vms == ("Imaging",))
+
+    assert "start the physical servers" in wave.way_back
+    assert "VMware Tools" not in wave.way_back
+    assert f"A rollback starts the {original}," in proposal_text(plan)
+    assert "physical server's final backup as a VM" in text_of(*steps(plan))
+
+
 def test_origin_means_nothing_in_a_new_cluster():
     plan = request_for("new_cluster", vms=WITH_NEW_VM)
 

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 
 from planner.change_plan import ChangePlan, Task
 from planner.core.plan import Plan
-from planner.core.vm_origins import has_only_physical, migrated_rows
+from planner.core.vm_origins import has_only_physical, migrated_rows, rows_of
 from planner.documents.build_steps.conversion.notes import (
     disk_notes,
     firmware_notes,
@@ -143,9 +143,9 @@ def transfer(plan: Plan, method: Method) -> Step:
 def _actions(plan: Plan, method: Method) -> Iterator[Instruction]:
     match method:
         case "backup":
-            if has_only_physical(plan):
-                yield "Restore each server's final backup as a VM on a cluster node."
-            else:
+            if rows_of(plan, "physical"):
+                yield "Restore each physical server's final backup as a VM on a cluster node."
+            if not has_only_physical(plan):
                 yield (
                     "Take a final backup of each powered-off VM, and restore it to a cluster node."
                 )
