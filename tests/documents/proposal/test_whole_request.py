@@ -38,6 +38,7 @@ from tests.support.requests import (
 for_every_job = pytest.mark.parametrize("job", JOBS)
 for_both_migrations = pytest.mark.parametrize("job", JOBS[1:])
 WITH_NEW_VM = "Web: 7 x 2/8/120; DB: 2 x 4/24/300; SQL01: 1 x 8/48/800"
+SOURCES = ["existing hosts", "physical server"]
 HYPERVISOR = re.compile(
     r"(existing|old|source|current) (Hyper-V )?hosts?|Hyper-V's own tools|Hyper-V replicas|"
     r"(source|original) VMs?|Disk2vhd"
@@ -157,6 +158,21 @@ def test_rollback_starts_the_physical_server_among_vms(job, original):
     assert "VMware Tools" not in wave.way_back
     assert f"A rollback starts the {original}," in proposal_text(plan)
     assert "physical server's final backup as a VM" in text_of(*steps(plan))
+
+
+@pytest.mark.parametrize(
+    ("job", "vms", "sources"),
+    [
+        ("hyper_v_migration", "Web: 7 x 2/8/120", []),
+        ("hyper_v_migration", "Web: 7 x 2/8/120; DB: 1 x 2/8/80 physical", ["physical server"]),
+        ("vmware_migration", "Web: 7 x 2/8/120", ["existing hosts"]),
+        ("vmware_migration", "Web: 7 x 2/8/120; DB: 1 x 2/8/80 physical", SOURCES),
+    ],
+)
+def test_supplied_backup_covers_what_the_waves_restore(job, vms, sources):
+    text = text_of(step_named(with_backup(request_for(job, vms=vms)), "test-backup"))
+
+    assert [source for source in SOURCES if source in text] == sources
 
 
 def test_origin_means_nothing_in_a_new_cluster():
