@@ -18,6 +18,7 @@ from planner.core.assumptions import (
     follow_assumed,
     is_assumed,
 )
+from planner.core.kept_hosts import kept_hosts
 from planner.core.paths import map_parts, path, replace_at, values_at, with_value
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
@@ -28,9 +29,10 @@ from planner.designer.followed import describe_followed
 from planner.designer.port_patterns import WIRING
 from planner.designer.port_traffic import fits_one_table
 from planner.designer.questions.cards import Card
+from planner.designer.questions.room_limits import storage_obstacle
 from planner.designer.stages.storage import storage_types
 from planner.designer.stages.vms import vm_row
-from planner.models import Plan as PlanRow
+from planner.models import Plan as PlanRow, Project
 from planner.services.import_vms import save_import
 from planner.services.plans.designing import held_back
 from planner.services.plans.saving import create_plan, save_derived_plan, save_edit, save_plan
@@ -72,7 +74,8 @@ def serial(plan, random):
 
 def memory(plan, random):
     size = random.randrange(200, 2000, 2) + 1
-    return Action(with_value(plan, SIZES[0], size), {"memory_gib": size})
+    answers = None if kept_hosts(plan) else {"memory_gib": size}  # It asks about new servers only.
+    return Action(with_value(plan, SIZES[0], size), answers)
 
 
 def one_memory(plan, random):
@@ -103,7 +106,9 @@ def vm_import(plan, random):
 
 def version(plan, random):
     chosen = random.choice(["2012r2", "2019", "2025"])
-    return Action(replace(plan, windows_server=chosen), {"windows_server": chosen}, PLACES)
+    is_refused = len(plan.sites) > 1 and storage_obstacle(plan.storage.type, chosen)
+    answers = None if is_refused else {"windows_server": chosen}
+    return Action(replace(plan, windows_server=chosen), answers, PLACES)
 
 
 def subnet(plan, random):
@@ -232,12 +237,19 @@ def check_design(before, action, plan):
         ] == []
 
 
+def import_vms(**arguments):
+    return save_import(**arguments, summary="", vm_import=None, import_history=()).row
+
+
 class Stored:
     def __init__(self, row, user):
         self.row, self.user = row, user
+        # In operation, a running cluster would hold back what follows from every edit.
+        Project.objects.filter(pk=row.project_id).update(in_operation_at=None)
+        row.refresh_from_db()
 
-    def save(self, how, plan, **more):
-        self.row = how(row=self.row, plan=plan, version=self.row.version, by=self.user, **more)
+    def save(self, how, plan):
+        self.row = how(row=self.row, plan=plan, version=self.row.version, by=self.user)
         return self.row.document
 
     def undo(self):
@@ -265,6 +277,7 @@ def check_saves_that_hold_back(stored, before, edited):
 
 def start(name):
     plan = quick_start(NEW[name]) if name in NEW else example(name)
+    plan = with_value(plan, "storage/arrays/*/supports_design", None)  # Many edits outdate it.
     return plan if plan.vms else replace(plan, vms=vm_import(plan, Random(0)).edited.vms)  # noqa: S311
 
 
@@ -279,9 +292,7 @@ def test_every_edit_keeps_the_promises(team, alice, seed):
         if action.edited and action.edited != before:
             check_saves_that_hold_back(stored, before, action.edited)
         if action.is_import:
-            plan = stored.save(
-                save_import, action.edited, summary="", vm_import=None, import_history=()
-            )
+            plan = stored.save(import_vms, action.edited)
         elif action.answers and (not action.edited or random.random() < 0.5):
             answers = answers_of(before).given(**action.answers)
             plan = stored.save(save_derived_plan, change_answers(before, answers))
