@@ -47,7 +47,6 @@ class Migration(Project):
         self.row = create_plan(team=team, plan=plan, by=user)
         create(self.web, self.row)
         edit(self.web, self.row, {"days-2-A": "5"})
-        self.quote_renewal("90,000")
 
     @property
     def web(self):
@@ -78,6 +77,7 @@ def project(team, alice):
     with on("2027-01-01"):
         project = Migration(team, alice)
     with on("2027-01-02"):
+        project.quote_renewal("90,000")  # The proposal prints the day on which it was entered.
         yield project
 
 
