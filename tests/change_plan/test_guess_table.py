@@ -41,6 +41,7 @@ EXCEPTIONS = {
     ),
     "These are goals that the consultant sets, not facts about the cluster.": (
         "environment", "capacity/node_failures_to_tolerate", "capacity/volume_free_percent",
+        "storage/volumes/*/snapshot_reserve_percent",
     ),
     "Another value is a rare misconfiguration, which a cluster report would show.": (
         "cluster/addressing", "networks/*/dhcp", "networks/*/dns_registration", "networks/*/mtu",

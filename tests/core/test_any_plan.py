@@ -36,6 +36,7 @@ ORDERED = {"more_volumes", "dns_servers", "disks"}
 # These rules report one of several possible subjects, depending on the order in the plan: the
 # second use of an address, or the first member of a group.
 ONE_OF_SEVERAL = {"addresses.duplicate-address", "capacity.anti-affinity-beyond-nodes"}
+BY_PREFERENCE = {"migration.switchless-mesh"}  # Live migration prefers the first of its networks.
 
 
 def found_by(plan):
@@ -170,7 +171,7 @@ def checked_in_any_order(plan, seed):
     chance = random.Random(seed)  # noqa: S311 -- an order to try, not a secret
     verdict, found = in_short(plan)
     other_verdict, other_found = in_short(shuffled(plan, chance))
-    assert found ^ other_found == set()
+    assert {each for each in found ^ other_found if each[0] not in BY_PREFERENCE} == set()
     assert other_verdict == verdict
 
 

@@ -120,11 +120,12 @@ def test_each_change_suits_handmade_and_reported_clusters(name, is_reported):
         check_change(today, change)
 
 
+RENEWED = {"kind", "load_balancing", "credential_guard", "memory_dump"}  # for a newer version
 EDITS = (
     (lambda plan: answer(plan, vms=(*plan.vms, MORE_VMS)), set()),
     (lambda plan: answer(plan, growth_percent=35), {"growth_percent", "growth_percent_per_year"}),
     (lambda plan: answer(plan, memory_gib=1536), {"memory_gib"}),
-    (lambda plan: answer(plan, windows_server="2025"), {"windows_server", "kind"}),
+    (lambda plan: answer(plan, windows_server="2025"), {"windows_server", *RENEWED}),
     (lambda plan: answer(plan, environment="lab"), {"environment"}),
     (lambda plan: in_grid(plan, replace_at(plan, ("vms", 0, "count"), 70)), {"count"}),
     (lambda plan: in_grid(plan, with_value(plan, "nodes/*/nics/*/speed_gbps", 40)), {"speed_gbps"}),
@@ -143,6 +144,8 @@ def test_series_of_edits_changes_only_what_was_edited(seed):
             change = random.choice(offered)
             plan = change.apply(plan)
             edited_fields |= MAY_CHANGE[change.key]
+            if change.key == "replace-servers":  # An earlier edit may have raised the version.
+                edited_fields |= RENEWED
         plan = edit(plan)
         edited_fields |= fields
         if is_new_cluster(plan):

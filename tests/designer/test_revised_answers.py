@@ -10,6 +10,7 @@ from planner.core.paths import with_value
 from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.planned_changes import add_node, replace_array, replace_servers
+from planner.designer.port_traffic import missing_traffic
 from planner.importers.cluster_report.as_read import new_plan
 from planner.offers.pieces import pieces
 from planner.rules import Level, check
@@ -171,6 +172,8 @@ def test_any_answer_changed_and_changed_back_leaves_no_purchase_and_no_task(seed
     fields = [field for field in fields if not field[-1].endswith("origin")]  # not in ``Answers``
     random.shuffle(fields)
     drafts = filter(None, (edit_field(*field, random) for field in fields))
+    if missing_traffic(answers_of(start).ports, start):  # The wizard would not take the table back.
+        drafts = (draft for draft in drafts if draft.answers.ports == draft.before.ports)
     for _ in range(FIELDS_PER_CLUSTER):
         draft = next(drafts)
         names = draft.answers.changed_from(draft.before)
