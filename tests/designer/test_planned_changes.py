@@ -19,6 +19,7 @@ from planner.designer.planned_changes import (
     replace_servers,
     upgrade_windows,
 )
+from planner.designer.port_traffic import storage_nics
 from planner.designer.stages.servers import memory_fits, vcpus_fit
 from planner.designer.stages.vms import vm_row
 from planner.importers.cluster_report.as_read import new_plan
@@ -161,6 +162,20 @@ def test_series_of_edits_changes_only_what_was_edited(seed):
         assert len(plan.storage.volumes) == len(today.storage.volumes)
         assert plan.networks == today.networks or len(plan.nodes) > len(today.nodes)
         assert_fits_beside_today(plan)
+
+
+@pytest.mark.parametrize("storage", ["SMB", "iSCSI"])
+def test_new_storage_port_goes_to_the_only_switch_that_reaches_the_array(storage):
+    ports = {"NIC1": "management, VMs", "NIC4": "storage"}
+    cards = {"Slot 1": "2 x 1", "Slot 2": "2 x 1"}
+    today = running_cluster(
+        storage=storage, switches=4, cards=cards, ports=ports, networks=None, witness=None
+    )
+    (switch,) = {port.switch for port in today.storage.arrays[0].ports}
+
+    plan = answer(start_change(today), nics=((1.0, "none"), (1.0, "none")))
+
+    assert {nic.switch for node in plan.nodes for nic in storage_nics(plan, node)} == {switch}
 
 
 def test_added_node_is_like_the_largest():

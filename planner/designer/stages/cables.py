@@ -86,7 +86,8 @@ def _switches_for_nics(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> 
     switches = ethernet_switches(plan, node)
     dedicated_switches = set(with_twins(plan, storage_switches(plan)))
     if dedicated_switches and group.is_for_storage:
-        suitable_switches = dedicated_switches
+        to_array = _entered_array_switches(plan, edit, group).intersection(switches)
+        suitable_switches = (dedicated_switches & to_array) or dedicated_switches
     elif dedicated_switches or "switches" in edit.answers:
         suitable_switches = set(switches) - dedicated_switches
     else:
@@ -123,15 +124,18 @@ def _switches_with_same_traffic(plan: Plan, edit: Edit, node: Node, group: PortG
     if not group.is_for_storage:
         only_for_storage = for_storage - for_clients
         return set(ethernet_switches(plan, node)) - only_for_storage
-    entered_array_switches = {
+    if entered_array_switches := _entered_array_switches(plan, edit, group):
+        return entered_array_switches
+    is_redundant = len(for_storage) > 1
+    return for_storage if is_redundant else for_storage | for_clients
+
+
+def _entered_array_switches(plan: Plan, edit: Edit, group: PortGroup) -> set[str]:
+    return {
         port.switch
         for names, port in parts_at(plan, ARRAY_PORTS)
         if port.network in group.networks and edit.is_entered(*names, "switch")
     }
-    if entered_array_switches:
-        return entered_array_switches
-    is_redundant = len(for_storage) > 1
-    return for_storage if is_redundant else for_storage | for_clients
 
 
 @stage(
