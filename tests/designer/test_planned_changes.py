@@ -178,6 +178,17 @@ def test_new_storage_port_goes_to_the_only_switch_that_reaches_the_array(storage
     assert {nic.switch for node in plan.nodes for nic in storage_nics(plan, node)} == {switch}
 
 
+def test_direct_cables_leave_the_ports_of_a_removed_controller():
+    ports = {"NIC1, NIC2": "management, VMs", "NIC5": "iSCSI"}
+    today = running_cluster(storage_cabling="direct", ports=ports, networks=None)
+
+    plan = answer(start_change(today), controllers=1)
+
+    (array,) = plan.storage.arrays
+    ends = {nic.switch_port for node in plan.nodes for nic in storage_nics(plan, node)}
+    assert ends == {f"{array.name} {port.name}" for port in array.ports}
+
+
 def test_added_node_is_like_the_largest():
     node = add_node(running_cluster()).nodes[-1]
 

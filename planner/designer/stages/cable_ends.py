@@ -83,15 +83,22 @@ def plug_direct_nics(plan: Plan, edit: Edit) -> Plan:
     if not (is_designed and has_direct_nics(plan)):
         return plan
     far_ends = _far_ends_of_direct_cables(plan)
+    removed_ends = _array_ends(edit.before) - _array_ends(plan) if edit.is_from_wizard else set()
 
     def plug(names: Names, nic: Nic) -> Nic:
         node_name = names[1]
         far_end = far_ends.get((node_name, nic.name))
         if far_end is None:
             return nic
+        if nic.switch_port in removed_ends:
+            return replace(nic, switch_port=far_end)
         return edit.suggest_for(names, nic, {"switch_port": far_end}, fill_empty=True)
 
     return map_parts(plan, NICS, plug)
+
+
+def _array_ends(plan: Plan) -> set[str]:
+    return {f"{array.name} {port.name}" for array in plan.storage.arrays for port in array.ports}
 
 
 def _far_ends_of_direct_cables(plan: Plan) -> dict[tuple[str, str], str]:
