@@ -127,6 +127,15 @@ def test_trimmed_table_drops_empty_columns_and_puts_dash_in_empty_cells():
     assert [[cell.text for cell in row] for row in table.rows] == [["a", "c"], ["b", "\u2013"]]
 
 
+def test_trimmed_table_without_any_text_keeps_its_first_column():
+    headings = (Heading("A", 50, "text"), Heading("B", 50, "text"))
+
+    table = blocks.make_trimmed_table(headings, [(TableCell(" "), TableCell(""))])
+
+    assert [(each.label, each.width) for each in table.headings] == [("A", 100)]
+    assert table.is_short
+
+
 def test_table_with_few_but_tall_rows_may_break_across_pages():
     def sources(width):
         columns = (Column("Source", width, str), Column("Rule", 100 - width, lambda _: "R1"))
