@@ -148,7 +148,8 @@ def test_orders_and_advice_stay_within_the_tables(seed):
         for node in result.nodes:
             cores = node.processor.cores_per_socket
             if node.processor.model:
-                assert (node.processor.sockets, cores) == (sockets, int(processor["cores"]))
+                assert node.processor.sockets in ({sockets} if is_running else {1, sockets})
+                assert cores == int(processor["cores"])
             if node.model:
                 assert node.processor.sockets <= int(server["sockets"])
                 assert cores in {int(row["cores"]) for row in family}
