@@ -160,3 +160,16 @@ def test_fewer_vms_and_then_as_many_as_before_restore_the_sizes(storage):
     restored = tuple(map(with_sizes_of, changed.vms, plan.vms))
 
     assert sizes(change_answers(changed, answers_of(changed).given(vms=restored))) == sizes(plan)
+
+
+@pytest.mark.parametrize("name", ["vms", "windows_server"])
+def test_nested_mirror_returns_to_the_clients_drives_with_the_former_answer(name):
+    answers = {"nodes": 2, "storage": "S2D", "owned": "servers, storage", "vms": "40 x 2/8/120"}
+    plan = quick_start(answers)
+    values = {"vms": tuple(replace(vm, count=70) for vm in plan.vms), "windows_server": "2016"}
+
+    changed = change_answers(plan, answers_of(plan).given(**{name: values[name]}))
+
+    assert plan.storage.volumes[0].resiliency == "nested_two_way_mirror"
+    assert changed.storage.volumes[0].resiliency != "nested_two_way_mirror"
+    assert sizes(changed_back(changed, name, plan)) == sizes(plan)
