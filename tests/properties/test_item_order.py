@@ -6,6 +6,7 @@ from dataclasses import fields, is_dataclass, replace
 from planner.analysis.capacity.licenses import licenses
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.pieces import owned_pieces, pieces
+from planner.sizing import quick_start
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 
 GUESTS = ("Windows Server 2019", "Windows Server 2022", "Debian 12")
@@ -57,3 +58,12 @@ def test_order_of_items_changes_no_quantity(seed):
     assert pieces(reordered) == pieces(plan)
     assert owned_pieces(reordered) == owned_pieces(plan)
     assert order_lines(reordered) == order_lines(plan)
+
+
+def test_order_of_identical_nodes_in_two_rooms_changes_no_license():
+    vms = "APP: 10 x 2/8/120; SQL: 4 x 4/24/400; FILE: 1 x 8/32/1500"
+    plan = quick_start({"nodes": 5, "rooms": 2, "storage": "iSCSI", "vms": vms})
+    by_room = tuple(sorted(plan.nodes, key=lambda node: node.site))
+
+    for nodes in (by_room, by_room[::-1]):
+        assert licenses_by_node(replace(plan, nodes=nodes)) == licenses_by_node(plan)

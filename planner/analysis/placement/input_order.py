@@ -4,6 +4,7 @@ The search breaks ties by position, and the number of licenses follows from wher
 Interchangeable nodes and VMs keep their order.
 """
 
+from collections import Counter
 from dataclasses import replace
 
 from planner.analysis.placement.model import (
@@ -52,6 +53,14 @@ def _vm_key(vm: Vm) -> tuple[float | str | list[str], ...]:
 
 
 def _sorted_nodes(plan: Plan) -> tuple[Node, ...]:
+    """Return the largest nodes first. Among identical ones, the sites take turns."""
     keys = list(zip(node_rooms(plan), owner_sets_by_node(plan), strict=True))
-    indexes = sorted(range(len(plan.nodes)), key=lambda index: keys[index], reverse=True)
+    nodes_seen: Counter[object] = Counter()
+    turns = []
+    for node, key in zip(plan.nodes, keys, strict=True):
+        site = (node.site or "").casefold()
+        nodes_seen[key, site] += 1
+        turns.append((nodes_seen[key, site], site))
+    indexes = sorted(range(len(plan.nodes)), key=lambda index: turns[index])
+    indexes.sort(key=lambda index: keys[index], reverse=True)
     return tuple(plan.nodes[index] for index in indexes)
