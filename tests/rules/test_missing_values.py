@@ -34,9 +34,9 @@ NONE_IS_AN_ANSWER = {
     *("CapacityPolicy.host_reserve_gib", "ClusterProperties.csv_cache_mib"),
 }
 # Fields that determine which other values are needed, including values of other objects: the
-# requirements of a storage type or of Active Directory, the VMs that an edition covers, and the
-# NICs for SR-IOV. Fields that refer to another object do the same.
-LEADS_ON = {"model", "type", "kind", "mode", "edition", "sr_iov"}
+# requirements of a storage type or of Active Directory, the VMs that an edition covers, the NICs
+# for SR-IOV, and the team for load balancing. Fields that refer to another object do the same.
+LEADS_ON = {"model", "type", "kind", "mode", "edition", "sr_iov", "load_balancing"}
 
 
 def answers(part, place=()):
@@ -143,12 +143,21 @@ def follows(subject, thing):
         ("one_iscsi_subnet_2012r2", "storage/volumes/Validation", "purpose"),
         ("converged_2012r2", "storage/volumes/Volume1", "purpose"),
         ("pool_and_san_2025", "storage", "type"),
+        ("three_nodes_2008r2", "networks/Heartbeat", "cluster_use"),
     ],
 )
 def test_removing_one_value_causes_no_new_problem(design, thing, answer):
     plan = DESIGNS[design]()
 
     assert faults(check(edited(plan, thing, **{answer: None}))) - faults(check(plan)) == set()
+
+
+def test_san_switch_without_type_and_fabric_causes_no_new_problem():
+    plan = DESIGNS["two_sites"]()
+
+    unknown_switch = edited(plan, "switches/West-FC-A", kind=None, fabric=None)
+
+    assert faults(check(unknown_switch)) - faults(check(plan)) == set()
 
 
 PLANS = {plan.title: plan for plan in handy(SOUND)}
