@@ -24,15 +24,13 @@ def handy(plans):
 
 
 def with_fewer_vms(plan):
-    """Leave rows of thousands of VMs, which take seconds each, to exhaustive runs."""
-    if EXHAUSTIVE:
-        return plan
+    """Limit the size of a row, because one with tens of thousands of VMs takes minutes."""
     vms = tuple(replace(vm, count=min(vm.count, MAX_VMS_IN_ROW)) for vm in plan.vms)
     return replace(plan, vms=vms)
 
 
 EVERYDAY_CASES, MAX_SLOW_CASES = 3, 25
-MAX_VMS_IN_ROW = 100
+MAX_VMS_IN_ROW = 1000 if EXHAUSTIVE else 100
 INVENTED = plans().map(with_fewer_vms)
 BENT = bent_plans(handy(REAL)).map(with_fewer_vms)
 
