@@ -9,9 +9,9 @@ from tests.support.clusters import any_cluster, for_any_cluster, seeded
 
 ENTERED_FIELDS = 10
 LOST_WITH_REMOVED_ITEM = {
-    fewer_nodes: "controller",
-    fewer_switches: "switch_port",
-    storage: "array",
+    fewer_nodes: {"controller"},
+    fewer_switches: {"switch_port"},
+    storage: {"array", "controller"},
 }
 
 
@@ -19,6 +19,10 @@ def is_canceled_order(value, plan):
     """Return whether a purchase mark went with an HBA or drives that are no longer needed."""
     is_mark = value.field in ("nodes/*/hbas/*/owned", "nodes/*/drives/*/owned")
     return is_mark and value.old is False and find_value(plan, value.names[:-1]) is None
+
+
+def controllers(plan):
+    return {port.controller for array in plan.storage.arrays for port in array.ports}
 
 
 @for_any_cluster(200)
@@ -43,6 +47,8 @@ def test_grid_edit_keeps_entered_values(seed):
                 ownership = "storage/arrays/*/owned"
                 lost_values = [value for value in lost_values if value.field != ownership]
             lost_fields = {value.names[-1] for value in lost_values}
-            assert lost_fields <= {LOST_WITH_REMOVED_ITEM.get(choose_action)}, (
+            assert lost_fields <= LOST_WITH_REMOVED_ITEM.get(choose_action, set()), (
                 choose_action.__name__
             )
+            if "controller" in lost_fields:  # A port may go, but its controller stays.
+                assert controllers(designed) == controllers(entered_plan)

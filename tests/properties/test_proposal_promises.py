@@ -28,8 +28,8 @@ REDUNDANT = ("connection", "switch", "power", "controller", "drive", "server")
 SUBJECTS_BY_MEASURE = {
     "node_failure": ("server",),
     "maintenance_failure": ("maintenance",),
-    "redundancy": (*REDUNDANT, "witness"),
-    "component_failure": (*REDUNDANT, "witness", "storage"),
+    "redundancy": (*REDUNDANT, "witness", "line"),
+    "component_failure": (*REDUNDANT, "witness", "line", "storage"),
 }
 
 
@@ -76,7 +76,7 @@ def test_failure_table_is_never_milder_than_the_analysis(seed):
             assert row, result.parts
             stated = row.outcome
             assert RANKS[stated.effect] >= RANKS[result.effect], result.parts
-            if loses_vms(result):
+            if result.effect == OUTAGE or result.stopped or result.cut_off:
                 assert not stated.is_survived or stated.stopped or stated.cut_off, result.parts
 
 

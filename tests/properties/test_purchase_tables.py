@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner import plan_json
-from planner.documents.chapters.overview import advise
+from planner.documents.chapters.bill_of_materials import WITHOUT_ADVICE
+from planner.documents.chapters.overview import advise, compared_advice
 from planner.documents.content.blocks import Table, Text
 from planner.documents.printing import build_plan_document
 from planner.documents.register_sheets import materials
@@ -51,7 +52,8 @@ def as_text(caption, lines):
 
 
 def assert_documents_list_the_named_design(plan):
-    changed = plan_json.loads(plan_json.dumps(advise(plan, INFO).plan))
+    advice = advise(plan, INFO)
+    changed = plan_json.loads(plan_json.dumps(advice.plan))
     lines = with_cables_combined(purchases(changed))
     counts = ordered(changed)
     packs = [line for line in bill_of_materials(changed) if line.group == "Licenses"]
@@ -60,21 +62,24 @@ def assert_documents_list_the_named_design(plan):
 
     summary, design = (build_plan_document(plan, INFO, part) for part in ("summary", "design"))
 
-    expected = [as_text(CAPTION, lines)] if lines else []
+    is_compared = compared_advice(plan, advice) is not None
+    caption = CAPTION if is_compared else "What to buy for this design"
+    expected = [as_text(caption, lines)] if lines else []
     assert printed_purchases(summary.sections[0]) == expected
-    assert printed_purchases(design.sections[0]) == expected
+    assert printed_purchases(design.sections[0]) == (expected if is_compared else [])
     if not plan.is_existing:
-        assert_bill_of_materials_lacks_the_changes(plan, design)
+        assert_bill_of_materials_lacks_the_changes(plan, changed, design)
 
 
-def assert_bill_of_materials_lacks_the_changes(plan, design):
+def assert_bill_of_materials_lacks_the_changes(plan, changed, design):
     order_list = [(line.quantity, line.item) for line in bill_of_materials(plan)]
     (section,) = (section for section in design.sections if section.title == "Bill of materials")
-    lead, table, *_ = section.body
+    table = next(block for block in section.body if isinstance(block, Table))
     rows = [row for index, row in enumerate(table.rows) if index not in table.groups]
     sheet_rows = [row for row in materials(plan).rows if row[0].value != "Not included"]
 
-    assert "without the recommended changes" in lead.text
+    has_warning = section.body[0] == Text(WITHOUT_ADVICE)
+    assert has_warning == (purchases(plan) != purchases(changed))
     assert [(row[0].text, row[1].text) for row in rows] == [
         (str(quantity or "TBD"), item) for quantity, item in order_list
     ]

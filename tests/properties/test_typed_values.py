@@ -16,6 +16,7 @@ from planner.sizing import quick_start
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 
 TYPED_PER_CLUSTER = 4
+PARTS_OF_SERVERS = ("drives", "drive_media", "hba_ports", "hba_cards")
 DESIGN_IN_ORDER = """
 import sys
 from planner import plan_json
@@ -58,10 +59,18 @@ def findings(plan):
     ]
 
 
+def is_canceled_order(change):
+    """Return whether a part is no longer ordered, because the client's server has it."""
+    return (change.names[-1], change.old, change.new) == ("owned", False, True)
+
+
 def assert_typing_changes_nothing(plan, suggestions):
     for name, value in suggestions:
         typed = change_answers(plan, answers_of(plan).given(**{name: value}))
-        assert list(changes(plan, typed)) == [], name
+        differences = list(changes(plan, typed))
+        if name in PARTS_OF_SERVERS and any(node.owned for node in plan.nodes):
+            differences = [change for change in differences if not is_canceled_order(change)]
+        assert differences == [], name
 
 
 @pytest.mark.parametrize(

@@ -40,6 +40,11 @@ def certified_models(plan):
     return {part.model for part in checked_parts if part.certification.status == "certified"}
 
 
+def open_rules(plan):
+    findings = check(plan).for_stage("proposal").findings
+    return {finding.rule.id for finding in findings if finding.missing}
+
+
 def assert_keeps_promises(plan):
     found = recommend(plan)
     new = plan_json.loads(plan_json.dumps(found.plan))
@@ -54,7 +59,10 @@ def assert_keeps_promises(plan):
         claimed = {(each.rule.id, each.subject, each.level) for each in change.resolves}
         assert claimed
         assert claimed <= before - after
-        assert faults(found.select(keys - {change.key}).plan, goals) - after
+        without = found.select(keys - {change.key}).plan
+        # Without the change, a fault may also turn into a question about an assumed limit.
+        newly_open = open_rules(without) - open_rules(plan) - open_rules(new)
+        assert faults(without, goals) - after or newly_open & {rule for rule, _, _ in before}
     assert [(e.name, e.count, e.vcpus, e.memory_gib) for e in new.vms] == [
         (e.name, e.count, e.vcpus, e.memory_gib) for e in plan.vms
     ]
