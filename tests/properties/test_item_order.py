@@ -60,10 +60,12 @@ def test_order_of_items_changes_no_quantity(seed):
     assert order_lines(reordered) == order_lines(plan)
 
 
-def test_order_of_identical_nodes_in_two_rooms_changes_no_license():
+def test_order_of_identical_nodes_and_names_of_their_rooms_change_no_license():
     vms = "APP: 10 x 2/8/120; SQL: 4 x 4/24/400; FILE: 1 x 8/32/1500"
     plan = quick_start({"nodes": 5, "rooms": 2, "storage": "iSCSI", "vms": vms})
     by_room = tuple(sorted(plan.nodes, key=lambda node: node.site))
 
     for nodes in (by_room, by_room[::-1]):
         assert licenses_by_node(replace(plan, nodes=nodes)) == licenses_by_node(plan)
+    renamed = quick_start({"nodes": 5, "rooms": ["West", "East"], "storage": "iSCSI", "vms": vms})
+    assert licenses_by_node(renamed) == licenses_by_node(plan)

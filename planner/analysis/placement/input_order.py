@@ -53,14 +53,14 @@ def _vm_key(vm: Vm) -> tuple[float | str | list[str], ...]:
 
 
 def _sorted_nodes(plan: Plan) -> tuple[Node, ...]:
-    """Return the largest nodes first. Among identical ones, the sites take turns."""
+    """Return the largest nodes first. Among identical ones, the sites take turns by size."""
     keys = list(zip(node_rooms(plan), owner_sets_by_node(plan), strict=True))
+    sites = [(node.site or "").casefold() for node in plan.nodes]
     nodes_seen: Counter[object] = Counter()
     turns = []
-    for node, key in zip(plan.nodes, keys, strict=True):
-        site = (node.site or "").casefold()
+    for key, site in zip(keys, sites, strict=True):
         nodes_seen[key, site] += 1
-        turns.append((nodes_seen[key, site], site))
+        turns.append((nodes_seen[key, site], -sites.count(site), site))
     indexes = sorted(range(len(plan.nodes)), key=lambda index: turns[index])
     indexes.sort(key=lambda index: keys[index], reverse=True)
     return tuple(plan.nodes[index] for index in indexes)
