@@ -189,6 +189,18 @@ def test_direct_cables_leave_the_ports_of_a_removed_controller():
     assert ends == {f"{array.name} {port.name}" for port in array.ports}
 
 
+def test_one_entered_array_port_does_not_draw_all_storage_cables_to_its_switch():
+    plan = quick_start({"nodes": 2, "storage": "iSCSI, 20 TB, one subnet", "switches": 4})
+    for switch in ("STOR-B", "STOR-A"):
+        plan = in_grid(
+            plan, replace_at(plan, ("storage", "arrays", 0, "ports", 0, "switch"), switch)
+        )
+
+    plan = answer(plan, nics=((10.0, "none"),) * 6)
+
+    assert {nic.switch for nic in storage_nics(plan, plan.nodes[0])} == {"STOR-A", "STOR-B"}
+
+
 def test_added_node_is_like_the_largest():
     node = add_node(running_cluster()).nodes[-1]
 

@@ -86,8 +86,10 @@ def _switches_for_nics(plan: Plan, edit: Edit, node: Node, group: PortGroup) -> 
     switches = ethernet_switches(plan, node)
     dedicated_switches = set(with_twins(plan, storage_switches(plan)))
     if dedicated_switches and group.is_for_storage:
-        to_array = _entered_array_switches(plan, edit, group).intersection(switches)
-        suitable_switches = (dedicated_switches & to_array) or dedicated_switches
+        suitable_switches = dedicated_switches
+        if all(edit.is_entered(*names, "switch") for names, _ in _array_ports(plan, group)):
+            to_array = _entered_array_switches(plan, edit, group).intersection(switches)
+            suitable_switches = (dedicated_switches & to_array) or dedicated_switches
     elif dedicated_switches or "switches" in edit.answers:
         suitable_switches = set(switches) - dedicated_switches
     else:
@@ -131,11 +133,13 @@ def _switches_with_same_traffic(plan: Plan, edit: Edit, node: Node, group: PortG
 
 
 def _entered_array_switches(plan: Plan, edit: Edit, group: PortGroup) -> set[str]:
-    return {
-        port.switch
-        for names, port in parts_at(plan, ARRAY_PORTS)
-        if port.network in group.networks and edit.is_entered(*names, "switch")
-    }
+    ports = _array_ports(plan, group)
+    return {port.switch or "" for names, port in ports if edit.is_entered(*names, "switch")}
+
+
+def _array_ports(plan: Plan, group: PortGroup) -> list[tuple[Names, ArrayPort]]:
+    ports = parts_at(plan, ARRAY_PORTS)
+    return [(names, port) for names, port in ports if port.network in group.networks]
 
 
 @stage(
