@@ -15,6 +15,7 @@ from planner.core.paths import path
 from planner.core.references import ref_of
 from planner.core.structure import field_annotations
 from planner.rules import check
+from planner.schema import Network
 from tests.designs import DESIGNS
 from tests.support.any_plan import SOUND, for_any, handy
 from tests.support.edits import edited
@@ -158,6 +159,14 @@ def test_san_switch_without_type_and_fabric_causes_no_new_problem():
     unknown_switch = edited(plan, "switches/West-FC-A", kind=None, fabric=None)
 
     assert faults(check(unknown_switch)) - faults(check(plan)) == set()
+
+
+def test_network_without_nodes_hides_no_finding_about_the_csv_network():
+    plan = edited(DESIGNS["three_nodes_2008r2"](), "networks/Heartbeat", cluster_use="none")
+
+    with_dmz = replace(plan, networks=(*plan.networks, Network(name="DMZ", purposes=("vm",))))
+
+    assert ("roles.no-csv-network", "networks/Migration") in faults(check(with_dmz))
 
 
 PLANS = {plan.title: plan for plan in handy(SOUND)}
