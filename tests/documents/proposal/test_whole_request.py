@@ -17,6 +17,7 @@ from planner.offers.clauses import Clause
 from planner.offers.clusters import plan_of_clusters
 from planner.offers.purchases import purchases
 from planner.offers.schema import Scope
+from planner.schema import MigrationChoices
 from tests.change_plan.test_replication import BOOKS, replaced, today, with_groups
 from tests.documents.corpus import sheets_of
 from tests.documents.proposal.test_promises import text_of
@@ -158,6 +159,18 @@ def test_rollback_starts_the_physical_server_among_vms(job, original):
     assert "VMware Tools" not in wave.way_back
     assert f"A rollback starts the {original}," in proposal_text(plan)
     assert "physical server's final backup as a VM" in text_of(*steps(plan))
+
+
+def test_physical_server_in_a_wave_of_vms_has_its_own_rollback_and_backup():
+    plan = request_for("vmware_migration", vms="Web: 7 x 2/8/120; Imaging: 1 x 4/24/100 physical")
+    migration = replace(plan.migration or MigrationChoices(), method="instant_recovery")
+    plan = replace(plan, migration=migration)
+
+    (wave,) = (task for task in change_plan(plan).waves if "Imaging" in task.work.vms)
+
+    assert len(wave.work.vms) > 1
+    assert "For Imaging, start the physical server" in wave.way_back
+    assert "physical server's final backup" in text_of(step_named(plan, "convert-vms"))
 
 
 @pytest.mark.parametrize(

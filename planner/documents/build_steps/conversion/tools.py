@@ -140,6 +140,23 @@ def transfer(plan: Plan, method: Method) -> Step:
     )
 
 
+def _instant_recovery(plan: Plan) -> Iterator[Instruction]:
+    if not has_only_physical(plan):
+        yield "Run a Quick Backup of each powered-off VM."
+    if rows_of(plan, "physical"):
+        yield "Use each physical server's final backup as its restore point."
+    yield KEEP_PUBLISHING
+    yield (
+        "Start Instant Recovery to Hyper-V from that restore point. Choose the cluster, "
+        "registration as a cluster resource, a folder on the VM's volume and the virtual "
+        "switch. Leave the VM off for now."
+    )
+    yield (
+        "Check the options for the BIOS UUID, on which licenses can depend, and for "
+        "preallocated space."
+    )
+
+
 def _actions(plan: Plan, method: Method) -> Iterator[Instruction]:
     match method:
         case "backup":
@@ -156,17 +173,7 @@ def _actions(plan: Plan, method: Method) -> Iterator[Instruction]:
                     "publishing, which deletes the VM."
                 )
         case "instant_recovery":
-            yield "Run a Quick Backup of each powered-off VM."
-            yield KEEP_PUBLISHING
-            yield (
-                "Start Instant Recovery to Hyper-V from that restore point. Choose the cluster, "
-                "registration as a cluster resource, a folder on the VM's volume and the virtual "
-                "switch. Leave the VM off for now."
-            )
-            yield (
-                "Check the options for the BIOS UUID, on which licenses can depend, and for "
-                "preallocated space."
-            )
+            yield from _instant_recovery(plan)
         case "scvmm":
             yield (
                 "In Virtual Machine Manager, select Convert Virtual Machine for each powered-off "
