@@ -11,7 +11,6 @@ from planner.analysis.failures import (
     parse_components,
 )
 from planner.analysis.failures.components import components_text
-from planner.analysis.quorum.sites import site_topology
 from planner.core.plan import Plan
 
 MAX_SELECTED = 16  # components per URL
@@ -81,7 +80,10 @@ class PartLinks:
 
 def read_selection(plan: Plan, query: QueryDict) -> Selection:
     """Parse the repeatable ``lose`` query parameter and ``how`` into a ``Selection``."""
-    texts, how = _read_parameters(plan, query)
+    texts = query.getlist("lose")
+    how = query.get("how", AT_ONCE)
+    if how not in MODES:
+        how = AT_ONCE
     cleaned_texts = [text[:LONGEST].replace("\0", "").strip(", ") for text in texts[:MAX_SELECTED]]
     parts: list[Component] = []
     errors = []
@@ -97,44 +99,6 @@ def read_selection(plan: Plan, query: QueryDict) -> Selection:
     if len(parts) > MAX_SELECTED or len(texts) > MAX_SELECTED:
         errors.append(f"You can select up to {MAX_SELECTED} components.")
     return Selection(tuple(parts[:MAX_SELECTED]), how, " ".join(errors))
-
-
-def _read_parameters(plan: Plan, query: QueryDict) -> tuple[list[str], str]:
-    """Return the values of ``lose`` and ``how``, translating URLs from earlier versions.
-
-    Those use ``node`` for a drain, and ``past`` and ``then`` for the quorum simulator.
-    """
-    if "node" in query:
-        return [f"node:{name}" for name in query.getlist("node") if name], DRAIN
-    if "past" in query or "then" in query:
-        return _parse_legacy_events(plan, query)
-    how = query.get("how", AT_ONCE)
-    return query.getlist("lose"), how if how in MODES else AT_ONCE
-
-
-def _parse_legacy_events(plan: Plan, query: QueryDict) -> tuple[list[str], str]:
-    """Convert an old quorum simulator URL's parameters to a ``(lose, how)`` pair.
-
-    ``lose`` lists the failed components, and ``how`` says whether they fail in order or all at
-    once. In an old event list such as ``n1.n2-n3.w``, dots separate the events and hyphens join
-    simultaneous failures. A component that appears a second time is back up.
-    """
-    codes = {f"n{index}": f"node:{node.name}" for index, node in enumerate(plan.nodes, 1)}
-    codes |= {
-        f"l{index}": f"link:{line.name}" for index, line in enumerate(site_topology(plan).lines, 1)
-    }
-    codes["w"] = "witness"
-    events = [*query.get("past", "").split("."), "-".join(query.getlist("then"))]
-    event_by_failed_code: dict[str, int] = {}
-    for index, event in enumerate(events):
-        for code in event.split("-"):
-            if code in event_by_failed_code:
-                del event_by_failed_code[code]
-            elif code in codes:
-                event_by_failed_code[code] = index
-    event_count = len(set(event_by_failed_code.values()))
-    how = IN_ORDER if event_count > 1 else AT_ONCE
-    return [codes[code] for code in event_by_failed_code], how
 
 
 def _resolve_components(plan: Plan, text: str) -> tuple[Component, ...]:
