@@ -11,7 +11,6 @@ from django.urls import reverse
 from django.views.decorators.http import require_POST
 
 from planner.core.assumptions import assumed_places, confirm
-from planner.core.formatting import join_names
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.designer.topics import SORT_TITLES, AssumedTopic, assumed_topics
@@ -22,8 +21,6 @@ from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan, plan_page
-
-ALL = "all"
 
 
 def suggestions(plan: Plan, questions: Sequence[OpenQuestion]) -> list[AssumedTopic]:
@@ -56,28 +53,18 @@ def topic_groups(
 @plan_page
 @require_POST
 def confirm_assumptions(request: PageRequest, code: UUID) -> HttpResponse:
-    """Keep a suggestion, so that it counts as entered.
-
-    A form from version 1.5.0 can also name a group, all topics, or one that is now a question.
-    """
+    """Keep a suggestion, so that it counts as entered."""
     opened = open_plan(request, code)
-    button = request.POST.get("confirm", "")
-    selected_topics = [
-        assumed
-        for assumed in suggestions(opened.plan, open_questions(opened.report))
-        if button in (ALL, assumed.topic.sort, assumed.topic.slug)
-    ]
-    if not selected_topics:
-        topics = assumed_topics(opened.plan)
-        selected_topics = [assumed for assumed in topics if assumed.topic.slug == button]
+    suggested = suggestions(opened.plan, open_questions(opened.report))
+    slug = request.POST.get("confirm", "")
+    kept = next((assumed for assumed in suggested if assumed.topic.slug == slug), None)
     page_url = reverse("plan-questions", args=[code], fragment="assumptions")
-    if not selected_topics:
+    if kept is None:
         messages.success(request, "These values have already been kept or changed.")
         return redirect(page_url)
 
-    places = {place for assumed in selected_topics for place in assumed.places}
-    titles = join_names(assumed.topic.title for assumed in selected_topics)
-    plan = confirm(opened.plan, places)
-    if row := save_from_button(request, opened, plan, f"Values kept: {titles}", save_plan):
-        message_done(request, row, f"Kept these values: {titles}.")
+    title = kept.topic.title
+    plan = confirm(opened.plan, set(kept.places))
+    if row := save_from_button(request, opened, plan, f"Values kept: {title}", save_plan):
+        message_done(request, row, f"Kept these values: {title}.")
     return redirect(page_url)

@@ -16,17 +16,16 @@ REGION = "holiday_region"
 
 
 def ask_for_holidays(form: forms.BaseForm, stored: str | None, help_text: str = "") -> None:
-    """Add both lists. A region's code is also accepted as the country, as in earlier versions."""
+    """Add both lists. A region of another country than the selected one is ignored."""
     country, region = _split(stored or "")
     form.initial.update({COUNTRY: country, REGION: region})
     if form.is_bound:
-        country, region = _split(form.data.get(COUNTRY, "").strip())
-        data = form.data.copy()  # type: ignore[attr-defined]
-        data[COUNTRY] = country
-        is_elsewhere = data.get(REGION) and not data[REGION].startswith(f"{country}-")
-        if region or is_elsewhere:
-            data[REGION] = region
-        form.data = data
+        country = form.data.get(COUNTRY, "")
+        region = form.data.get(REGION, "")
+        if region and not region.startswith(f"{country}-"):
+            data = form.data.copy()  # type: ignore[attr-defined]
+            data[REGION] = ""
+            form.data = data
     updates_regions = {
         "hx-get": reverse("holiday-regions"),
         "hx-target": f"#id_{REGION}",

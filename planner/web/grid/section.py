@@ -82,7 +82,7 @@ def tab_page(
     form = PageForm(
         submitted.data,
         plan=opened.plan,
-        blocks=posted_blocks(section, tab, opened.plan, submitted.data),
+        blocks=posted_blocks(tab, opened.plan, submitted.data),
         readonly=not opened.editable,
         lists=lists if opened.editable else (),
     )
@@ -107,16 +107,11 @@ def tab_page(
     return render_tab(request, opened, location, form, submitted, template, lists, extra)
 
 
-def posted_blocks(
-    section: PlanSection, tab: Tab, plan: Plan, data: QueryDict | None
-) -> tuple[Block, ...]:
-    """Return the tab's blocks, or those that were posted. Any others keep their values.
-
-    Up to version 1.5.0, a tab without grids had all the blocks of its section.
-    """
+def posted_blocks(tab: Tab, plan: Plan, data: QueryDict | None) -> tuple[Block, ...]:
+    """Return the tab's blocks, or those that were posted. Any others keep their values."""
+    blocks = tab.blocks_for(plan)
     if data is None:
-        return tab.blocks_for(plan)
-    blocks = tab.blocks_for(plan) if tab.grids else section.blocks
+        return blocks
     return tuple(
         block for block in blocks if any(key.startswith(f"{block.prefix}-") for key in data)
     )

@@ -6,5 +6,4 @@ from planner.web.handover import sign_off
 
 urlpatterns = [
     path("handover/", sign_off.page, name="plan-handover"),
-    path("today/complete/", sign_off.complete_change, name="plan-today-complete"),
 ]

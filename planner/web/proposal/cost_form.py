@@ -209,14 +209,6 @@ class CostForm(forms.Form):
             return (f"{status}. {advice}" if status else advice), True
         return status, False
 
-    def clean(self) -> None:
-        """Do not silently drop an end date from a page of version 1.4.0, which had that field."""
-        if self.data.get("vmware_ends") not in (None, "", self.vmware_ends_on):
-            raise forms.ValidationError(
-                "The end of the subscription now has its own form. Save again, and then select "
-                f"“Set the end date” to enter {self.data['vmware_ends']}."
-            )
-
     def settings(self, current: MoveSettings) -> MoveSettings:
         """Return the ``current`` migration settings with the entered cost values applied.
 

@@ -14,8 +14,6 @@ from planner.offers.tailoring import Tailoring
 from planner.services.offers.drafts import Draft
 from planner.web.proposal.fields import LINES
 
-MARKER = "has_scope"  # Without it, a form from version 1.3.0 would seem to clear every checkbox.
-
 
 class ScopeChoices:
     """Adds the checkboxes to ``form``, selected according to what the proposal prints.
@@ -73,9 +71,6 @@ class ScopeChoices:
         """Return the edited ``offer`` with the scope and the exclusions from the cleaned form."""
         values = self.form.cleaned_data
         own = values["exclusions"]
-        if MARKER not in self.form.data:
-            keeps_samples = self.shown.exclusions is None and not own
-            return replace(offer, exclusions=None if keeps_samples else own)
         selected = values["standard_exclusions"]
         toggles_migration = "migrates" in self.form.changed_data
         if toggles_migration or selected != self.selected:

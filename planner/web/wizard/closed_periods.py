@@ -97,12 +97,3 @@ def read_periods(rows: Sequence[PeriodForm]) -> tuple[ClosedDates, ...]:
             name=name, first_day=first.isoformat(), last_day=last and last.isoformat()
         )
     return tuple(periods.values())
-
-
-def as_former_text(periods: Iterable[ClosedDates]) -> str:
-    """Return what the text field of version 1.5.0 showed, to tell whether it was edited."""
-    lines = []
-    for period in periods:
-        days = " to ".join(filter(None, (period.first_day, period.last_day)))
-        lines.append(f"{period.name}: {days}")
-    return "\n".join(lines)

@@ -9,12 +9,12 @@ from dataclasses import dataclass
 from http import HTTPStatus
 
 from django.http import HttpResponse
+from django.utils.text import capfirst
 
 import planner
 from planner.core.plan import Plan
 from planner.web.http import PageRequest, banner_response
 from planner.web.wizard.draft import Draft
-from planner.web.wizard.former_fields import former_label, translate_former_fields
 from planner.web.wizard.project import UPLOADS
 from planner.web.wizard.steps import WITH_QUESTIONS, Step
 from planner.web.wizard.submission import CARRIED, PREVIEWS
@@ -48,24 +48,23 @@ def read_outdated_form(
     """Return what can be kept of the input for ``plan``, or None if its form is the current one."""
     if not _is_outdated(request, steps, plan, sent):
         return None
-    fields = translate_former_fields(sent, plan)
-    draft = Draft(steps, plan, fields)
-    if unread := _unread_fields(draft, fields):
+    draft = Draft(steps, plan, sent)
+    if unread := _unread_fields(draft, sent):
         # A question may have moved to another step. If it was answered, all steps are shown.
-        draft = Draft(WITH_QUESTIONS, plan, fields)
+        draft = Draft(WITH_QUESTIONS, plan, sent)
         if any(name in unread for _, name in draft.changed_fields):
             steps = WITH_QUESTIONS
-    lost_fields = _unread_fields(draft, fields)
+    lost_fields = _unread_fields(draft, sent)
     for form in draft.forms:
         lost_fields.update(form.ambiguous_fields())
     left_over = [
-        (name, text) for name, text in fields.items() if name in lost_fields and text.strip()
+        (name, text) for name, text in sent.items() if name in lost_fields and text.strip()
     ]
     left_over += [(name, str(file)) for name, file in request.FILES.items()]
     return OutdatedForm(
         steps,
-        {name: text for name, text in fields.items() if name not in lost_fields},
-        [(former_label(name), text) for name, text in left_over],
+        {name: text for name, text in sent.items() if name not in lost_fields},
+        [(capfirst(name.replace("_", " ")), text) for name, text in left_over],
     )
 
 
@@ -82,9 +81,8 @@ def _is_outdated(
         return False  # A link can preset answers, but it is not a form.
     if "app_version" in sent:
         return sent["app_version"] != form_version()
-    # Pages up to 1.2.0 did not name their version. Nor does a script, which sends only some fields.
-    is_from_page = "csrfmiddlewaretoken" in sent or is_restored
-    return is_from_page or bool(_unread_fields(Draft(steps, plan, sent), sent))
+    # A script names no version, and sends only some fields.
+    return bool(_unread_fields(Draft(steps, plan, sent), sent))
 
 
 def form_version() -> str:

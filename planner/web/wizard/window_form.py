@@ -22,7 +22,6 @@ from planner.web.forms.planned_day import PlannedDayField
 from planner.web.wizard.closed_periods import (
     PeriodForm,
     PeriodTexts,
-    as_former_text,
     merge_rows,
     posted_rows,
     read_periods,
@@ -36,10 +35,6 @@ MISSING = {
     "hours": "Enter the length of the window.",
 }
 WINDOW_FIELDS = (*MISSING, "first_day", "holds_all_work", "holds_waves")
-FORMER_FORM = (
-    "Closed dates: Clusterwright was updated while this page was open, and nothing was saved. Your "
-    "text is shown below. Enter each period in a row, and save again."
-)
 
 
 class WindowForm(TaskForm):
@@ -84,13 +79,7 @@ class WindowForm(TaskForm):
             self.fields.pop("holds_waves", None)
 
     def _ask_for_periods(self) -> None:
-        """Add the rows. A form from version 1.5.0 has a text instead, which is not interpreted."""
         rows = stored_rows(self.work.closed)
-        self.former_text = self.data.get("closed", "").strip()
-        if self.former_text.split() == as_former_text(self.work.closed).split():
-            self.former_text = ""
-        elif "closed" in self.data and not self.former_text:
-            rows = []
         if "closed_from" in self.data:
             rows = posted_rows(cast(QueryDict, self.data))
         self.periods = [
@@ -102,8 +91,6 @@ class WindowForm(TaskForm):
     def merge_lists(self, data: QueryDict, seen: OwnWork) -> Sequence[str]:
         if "closed_from" in data:
             return merge_rows(data, seen.closed, self.work.closed)
-        if data.get("closed", "").split() == as_former_text(seen.closed).split():
-            data.pop("closed", None)
         return ()
 
     def is_valid(self) -> bool:
@@ -129,8 +116,6 @@ class WindowForm(TaskForm):
         if any(self.data.get(name, "").strip() for name in WINDOW_FIELDS if name in self.fields):
             self._check_window()
         clean_holidays(self)
-        if self.former_text and "closed_from" not in self.data:
-            self.add_error(None, FORMER_FORM)
         work = self.save_in(OwnWork())
         if len(work.closed) > MAX_CLOSED_DATES:
             self.add_error(None, f"Closed dates can have at most {MAX_CLOSED_DATES} periods.")
