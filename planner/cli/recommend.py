@@ -73,12 +73,12 @@ def _recommendation(options: argparse.Namespace) -> tuple[dict[str, Any], Plan]:
 
 
 def _lines(result: Mapping[str, Any]) -> Iterator[str]:
-    """Yield the advice as text. A server with an earlier version sends fewer keys."""
-    if repairs := result.get("repairs"):
+    """Yield the advice as text."""
+    if repairs := result["repairs"]:
         yield "Repair first:"
         yield from (f"  - {repair['text']} {repair['remedy']}" for repair in repairs)
         yield ""
-    points = result.get("considerations", ())
+    points = result["considerations"]
     decisions = [point for point in points if point["is_decisive"]]
     for point in decisions:
         yield f"Recommendation: {point['title']}.\n   {point['text']}\n"
@@ -90,11 +90,11 @@ def _lines(result: Mapping[str, Any]) -> Iterator[str]:
     for number, change in enumerate(result["changes"], 1):
         yield f"\n{number}. {change['title']} [{change['key']}]"
         yield from (f"   {line}" for line in _details(change))
-    for change in result.get("declined", ()):
+    for change in result["declined"]:
         yield f"\nDeclined: {change['title']} [{change['key']}]\n   {change['outcome']}"
-    if result.get("downtime"):
+    if result["downtime"]:
         yield f"\n{result['downtime']} {PRECAUTIONS}"
-    if guesses := result.get("assumptions"):
+    if guesses := result["assumptions"]:
         yield "\nThe price and the downtime depend on these assumptions:"
         yield from (f"  - {guess['statement']}" for guess in guesses)
     if len(points) > len(decisions):
@@ -109,21 +109,21 @@ def _lines(result: Mapping[str, Any]) -> Iterator[str]:
 def _without_changes(result: Mapping[str, Any]) -> str:
     if result["remaining"]:
         return "This design has problems that need your decision."
-    if result.get("repairs"):
+    if result["repairs"]:
         return "The design itself needs no urgent change."
-    return "No change is urgent." if result.get("considerations") else "No changes are recommended."
+    return "No change is urgent." if result["considerations"] else "No changes are recommended."
 
 
 def _details(change: Mapping[str, Any]) -> Iterator[str]:
     yield f"Problem: {change['reason']}."
     yield f"Finding: {change['evidence']}"
-    yield from (f"Assumption: {premise['text']}" for premise in change.get("assumptions", ()))
-    if change.get("missing_procedure"):
+    yield from (f"Assumption: {premise['text']}" for premise in change["assumptions"])
+    if change["missing_procedure"]:
         yield f"Caution: {change['missing_procedure']}"
-    if change.get("alternative"):
+    if change["alternative"]:
         yield f"Alternative: {change['alternative']}"
     yield from (f"Buy: {line['quantity']} x {line['item']}" for line in change["purchases"])
-    yield from (f"- {text}" for text in (*change.get("purchase_notes", ()), *change["actions"]))
+    yield from (f"- {text}" for text in (*change["purchase_notes"], *change["actions"]))
 
 
 def _conclusion(result: Mapping[str, Any]) -> Iterator[str]:
@@ -134,7 +134,7 @@ def _conclusion(result: Mapping[str, Any]) -> Iterator[str]:
             yield f"  {problem['level']}: {problem['title']}. {details}"
     else:
         subject = "With these changes, the" if result["changes"] else "The"
-        if result.get("considerations") or result.get("repairs"):
+        if result["considerations"] or result["repairs"]:
             subject = "Apart from the points above, the"
         yield f"{subject} rules find no blocker, unsupported finding or risk that needs attention."
     if result["questions"]:

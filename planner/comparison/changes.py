@@ -58,10 +58,6 @@ class Change:
         """Return whether a list item was removed."""
         return not self.field and self.after is None
 
-    # The names under which the Python API released these properties.
-    came = is_addition
-    went = is_removal
-
 
 def changes(before: Plan, after: Plan) -> Iterator[Change]:
     """Yield every change between two plans, in plan order.

@@ -55,8 +55,6 @@ class RecommendedChange:
         )
 
 
-Change = RecommendedChange  # its name in version 1.2.0
-
 Outcome = tuple[Plan, RecommendedChange]  # the changed plan, and a description of the change
 Step = Callable[[Plan], Outcome | None]  # returns None if its change is needless or impossible
 Option = Sequence[Step]

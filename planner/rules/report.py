@@ -53,11 +53,6 @@ class Finding:
     policy: Literal["raised", "refused"] | None = None
 
     @property
-    def has_ended(self) -> bool:
-        """Return ``has_expired``, for programs written for version 1.1.0."""
-        return self.has_expired
-
-    @property
     def place(self) -> str:
         """Return a readable subject label, such as ``HV01 / NIC2`` for ``nodes/HV01/nics/NIC2``."""
         return subject_label(self.subject)
@@ -316,8 +311,6 @@ class Report:
             for acceptance in acceptances
             if (acceptance.rule, acceptance.subject.casefold()) not in open_findings
         ]
-
-    accepted_once = obsolete_acceptances  # its name in version 1.1.0
 
     def as_json(self) -> dict[str, Any]:
         """Serialize the report in the ``cluster-plan-findings/1`` format."""
