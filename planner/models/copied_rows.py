@@ -6,11 +6,11 @@ Code that only brings the copies up to date uses a plain ``QuerySet(model)``, wh
 import inspect
 import traceback
 import warnings
-from typing import Any, ClassVar, Self
+from typing import Any, ClassVar, Self, TypeVar
 
 from django.db import models
 
-from planner.models.former_names.queries import CompatibleModel, CompatibleQuerySet, Row
+Row = TypeVar("Row", bound=models.Model, covariant=True)
 
 LIBRARY_MODULES = ("django.", "planner.models.", "contextlib")
 
@@ -30,7 +30,7 @@ def warn_of_unchanged_plan(operation: str) -> None:
     )
 
 
-class CopiedRowQuerySet(CompatibleQuerySet[Row]):
+class CopiedRowQuerySet(models.QuerySet[Row]):
     def update(self, **values: Any) -> int:
         warn_of_unchanged_plan("Updating rows")
         return super().update(**values)
@@ -46,7 +46,7 @@ class CopiedRowQuerySet(CompatibleQuerySet[Row]):
     delete.queryset_only = True  # type: ignore[attr-defined]  # as in Django, not on the manager
 
 
-class CopiedRow(CompatibleModel):
+class CopiedRow(models.Model):
     objects: ClassVar[models.Manager[Self]] = CopiedRowQuerySet.as_manager()
 
     class Meta:

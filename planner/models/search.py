@@ -2,11 +2,10 @@
 
 from django.db import models
 
-from planner.models.former_names.queries import CompatibleModel
 from planner.models.plans import Plan
 
 
-class SearchTerm(CompatibleModel):
+class SearchTerm(models.Model):
     """A lowercase name, IP address, WWPN or serial number by which a plan can be found.
 
     ``label`` names the object that the term belongs to.

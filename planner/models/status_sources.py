@@ -10,12 +10,10 @@ from typing import Any, ClassVar, TypeVar
 from django.apps import apps
 from django.db import models, transaction
 
-from planner.models.former_names.queries import CompatibleQuerySet
-
 Source = TypeVar("Source", bound="StatusSource", covariant=True)
 
 
-class StatusSourceQuerySet(CompatibleQuerySet[Source]):
+class StatusSourceQuerySet(models.QuerySet[Source]):
     def update(self, **values: Any) -> int:
         """Update the records, and expire the status of their projects."""
         if not self.model.affects_status(values):
