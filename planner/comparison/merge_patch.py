@@ -4,7 +4,6 @@ An object in place of a list changes the list's members by name, as in ``{"nodes
 {"memory_gib": 512}, "HV02": null}}``. A list in the patch still replaces the whole list.
 """
 
-from collections.abc import Mapping
 from typing import Any
 
 from planner.core.structure import KEYS
@@ -23,35 +22,29 @@ class PatchError(ValueError):
         super().__init__(f"{place}: {message}")
 
 
-def apply_patch(
-    document: Any, patch: Any, path: str = "", renamed: Mapping[str, str] | None = None
-) -> Any:
+def apply_patch(document: Any, patch: Any, path: str = "") -> Any:
     """Return ``document`` with ``patch`` applied, or raise ``PatchError`` if that is impossible.
 
-    ``path`` is the dotted path of ``document`` within the outermost JSON document. ``renamed``
-    maps the former paths of list members, casefolded, to the members' current names.
+    ``path`` is the dotted path of ``document`` within the outermost JSON document.
     """
     if not isinstance(patch, dict):
         return patch
     if isinstance(document, list):
-        return _patch_list(document, patch, path, renamed or {})
+        return _patch_list(document, patch, path)
     changed = dict(document) if isinstance(document, dict) else {}
     for key, value in patch.items():
         if value is None:
             changed.pop(key, None)
         else:
             inner_path = f"{path}.{key}".lstrip(".")
-            changed[key] = apply_patch(changed.get(key), value, inner_path, renamed)
+            changed[key] = apply_patch(changed.get(key), value, inner_path)
     return changed
 
 
-def _patch_list(
-    members: list[Any], patch: dict[str, Any], path: str, renamed: Mapping[str, str]
-) -> list[Any]:
+def _patch_list(members: list[Any], patch: dict[str, Any], path: str) -> list[Any]:
     """Remove, change or add the member that each key of ``patch`` names.
 
-    A new member must repeat its name, as in ``{"HV03": {"name": "HV03"}}``. Any other unknown name
-    must be the former name of a ``renamed`` member.
+    A new member must repeat its name, as in ``{"HV03": {"name": "HV03"}}``.
     """
     key = _key(path)
     if key is None or not all(isinstance(member, dict) for member in members):
@@ -68,8 +61,6 @@ def _patch_list(
             changed[indexes[0]] = apply_patch(changed[indexes[0]], value, inner_path)
         elif isinstance(value, dict) and _has_name(value, key, name):
             changed.append(apply_patch({}, value, inner_path))
-        elif current := renamed.get(inner_path.casefold()):
-            changed = _patch_list(changed, {current: value}, path, {})
         else:
             raise PatchError(
                 inner_path, f'does not exist. To add the item, include its "{key}" property.'

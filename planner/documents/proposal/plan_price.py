@@ -9,7 +9,6 @@ from typing import Any
 
 from planner.core.faults import ArgumentError
 from planner.core.plan import Plan
-from planner.documents.proposal.english.stored_prices import former_price_names
 from planner.documents.proposal.hardware_prices import plan_prices
 from planner.documents.proposal.languages import LANGUAGES
 from planner.offers import prices
@@ -58,8 +57,7 @@ def price_plan(plan: Plan, price_list: Mapping[str, float | str]) -> PlanPrice:
     def apply_list_price(line: Price) -> Price:
         if line.piece is None or line.piece.lacks:
             return line
-        names = map(str.casefold, (line.name, *former_price_names(line.name, line.piece)))
-        cents = next((cents_by_name[name] for name in names if name in cents_by_name), None)
+        cents = cents_by_name.get(line.name.casefold())
         small_pack_cents = cents_by_name.get(f"{line.name}, {SMALL_PACK}".casefold())
         return replace(line, unit_price_cents=cents, small_pack_cents=small_pack_cents)
 

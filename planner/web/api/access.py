@@ -32,12 +32,11 @@ Design = Annotated[
     ),
 ]
 AllOptions = Annotated[
-    bool | None,
+    bool,
     Query(
         description=(
             "Whether changes to the title or workload also apply to the project's other open "
-            "options. The default is `true`, unless the token was created before the server was "
-            "upgraded from Clusterwright 1.0.0."
+            "options."
         )
     ),
 ]
@@ -99,12 +98,6 @@ def may_write(request: HttpRequest) -> bool:
     """Return whether the request's API token has write access."""
     token: ApiToken = vars(request)["auth"]
     return token.scope == ApiToken.Scope.WRITE
-
-
-def changes_all_options(request: HttpRequest, *, stated: bool | None) -> bool:
-    """Return the ``all_options`` parameter, or the token's default if it was not stated."""
-    token: ApiToken = vars(request)["auth"]
-    return token.changes_all_options if stated is None else stated
 
 
 def as_page(request: HttpRequest) -> PageRequest:

@@ -19,7 +19,6 @@ from planner.services.plans.saving import save_plan
 from planner.services.registers import read_registers
 from planner.web.api.access import (
     AllOptions,
-    changes_all_options,
     check_limit,
     log_api_download,
     open_plan,
@@ -86,7 +85,7 @@ def import_registers(
             description="Import the workbook even if it is for another project, cluster or client."
         ),
     ] = False,
-    all_options: AllOptions = None,
+    all_options: AllOptions = True,
 ) -> ImportedRegisters:
     """Import a completed build workbook, or preview the changes that the import would make."""
     opened = open_plan(request, code, Action.EDIT)
@@ -110,7 +109,7 @@ def import_registers(
                 version=row.version,
                 by=user_of(request),
                 summary=summary,
-                all_options=changes_all_options(request, stated=all_options),
+                all_options=all_options,
             )
         except StaleSaveError as error:
             raise HttpError(409, str(error)) from None

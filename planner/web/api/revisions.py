@@ -5,7 +5,7 @@ Unchanged documents are not sent again, and concurrent changes are not overwritt
 
 import json
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from typing import Annotated, Any
 
 from django.http import HttpResponse
@@ -103,9 +103,7 @@ def complete_document(kind: type, part: object) -> dict[str, Any]:
     return document
 
 
-def apply_merge_patch_body(
-    document: Any, body: bytes, renamed: Mapping[str, str] | None = None
-) -> str:
+def apply_merge_patch_body(document: Any, body: bytes) -> str:
     """Apply the JSON Merge Patch in ``body`` to a document and return the result as JSON text."""
     try:
         patch = json.loads(body)
@@ -118,7 +116,7 @@ def apply_merge_patch_body(
             "change.",
         )
     try:
-        return json.dumps(apply_patch(document, patch, renamed=renamed))
+        return json.dumps(apply_patch(document, patch))
     except PatchError as error:
         raise refuse(error.place, error.message) from None
 

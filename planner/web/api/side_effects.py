@@ -1,7 +1,5 @@
 """``Warning`` headers that tell a program about effects of a request that it may not expect."""
 
-from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import fields, is_dataclass
 
 from django.http import HttpResponse
@@ -19,24 +17,12 @@ def warn(response: HttpResponse, text: str) -> None:
     response["Warning"] = f"{earlier}, {warning}" if earlier else warning
 
 
-@contextmanager
-def reporting_role_changes(response: HttpResponse, row: PlanRow) -> Iterator[None]:
-    """Warn if the block changes which plan of a locked project is Today, or an option's letter."""
-    plans = PlanRow.objects.of_project(row).order_by("letter").only("code", "is_today", "letter")
-    before = {plan.pk: plan for plan in plans.all()}
-    yield
-    sentences = []
-    for plan in plans.all():
-        old = before[plan.pk]
-        if old.is_today and not plan.is_today:
-            role = f"option {plan.letter}" if plan.letter else "an ordinary plan"
-            sentences.append(f"Plan {plan.code} is no longer Today and has become {role}.")
-        elif plan.is_today and not old.is_today:
-            sentences.append(f"Plan {plan.code} is now Today.")
-        elif old.letter and old.letter != plan.letter:
-            sentences.append(f"Option {old.letter} is now option {plan.letter}.")
-    if sentences:
-        warn(response, " ".join(sentences))
+def warn_about_role(response: HttpResponse, row: PlanRow, *, was_today: bool) -> None:
+    """Warn if a new scenario has made a plan Today, or an ordinary plan again."""
+    if row.is_today and not was_today:
+        warn(response, f"Plan {row.code} is now Today.")
+    elif was_today and not row.is_today:
+        warn(response, f"Plan {row.code} is no longer Today and has become an ordinary plan.")
 
 
 def warn_about_removed_work(

@@ -10,7 +10,7 @@ from planner.core.paths import with_value
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.planned_changes import add_node, replace_servers
 from planner.offers.pieces import pieces
-from planner.services.plans.in_place import with_marked_replacements
+from planner.services.plans.sent_marks import with_marked_replacements
 from planner.services.plans.today import create_project
 from tests.support.running import running_cluster
 from tests.support.stored import now

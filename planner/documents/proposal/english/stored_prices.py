@@ -4,7 +4,7 @@ import re
 
 from planner.core.formatting import format_rounded, gib_to_tb
 from planner.core.labels import choices
-from planner.documents.proposal.english.pieces import NO_QUANTITY, name_parts, price_name
+from planner.documents.proposal.english.pieces import NO_QUANTITY, price_name
 from planner.documents.proposal.english.words import GIB_IN_A_TIB
 from planner.former_wording.price_names import FORMER_WORDING
 from planner.offers.schema import Piece
@@ -36,18 +36,6 @@ def is_name_of(text: str, piece: Piece) -> bool:
         for name in names
         if name
     )
-
-
-def former_price_names(name: str, piece: Piece) -> list[str]:
-    """Return what earlier versions called the item that ``price_names`` calls ``name``."""
-    if piece.kind == "storage" and piece.size_gib:
-        return [
-            name.replace(", ".join(name_parts(piece)), former_name)
-            for former_name in _former_storage_names(piece)
-        ]
-    for former, current in FORMER_WORDING.items():
-        name = name.replace(current, former, 1)
-    return [name]
 
 
 def _starts_with_name(text: str, name: str) -> bool:
