@@ -12,8 +12,8 @@ from dataclasses import replace
 from statistics import median
 
 from planner.core.plan import Plan
+from planner.designer.quick_start import quick_start
 from planner.recommendation import recommend
-from planner.sizing import quick_start
 from tests.recommendation.designs import faults
 from tests.support.clusters import any_cluster
 

@@ -42,13 +42,13 @@ def prepare_requests() -> dict[str, Request]:
     from django.conf import settings
     from django.test import Client, override_settings
 
+    from planner.designer.quick_start import quick_start
     from planner.documents.build_progress import step_progress
     from planner.models import Membership, Plan as PlanRow
     from planner.services.build_records import mark_tasks_complete
     from planner.services.offers.options import first_option
     from planner.services.offers.storing import create_offer
     from planner.services.plans.saving import create_plan
-    from planner.sizing import quick_start
     from planner.web.wizard.steps import WITH_QUESTIONS
     from tests.support.offers import offer_for
     from tests.support.projects import accept, release, save

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from clusterwright.arguments import require_mapping, require_number, require_plan
 from clusterwright.files import FilePath, path_of, read_content, write_if_requested
-from planner import plan_json, sizing
+from planner import plan_json
 from planner.core.faults import ArgumentError
 from planner.core.plan import Plan
 
@@ -25,11 +25,12 @@ def quick_start(answers: Mapping[str, Any], folder: FilePath | None = None) -> P
     """
     from planner.designer.questions.answer_file import ANSWERS  # loads the designer
     from planner.designer.questions.question import AnswersError
+    from planner.designer.quick_start import quick_start as design
 
     require_mapping("answers", answers)
     path = None if folder is None else path_of(folder, "folder")
     try:
-        return sizing.quick_start(answers, path, stacklevel=3)
+        return design(answers, path, stacklevel=3)
     except AnswersError as error:
         raise ArgumentError(ANSWERS.get(error.field, error.field), error.message) from None
 
@@ -69,10 +70,12 @@ def size(
     ``failures`` is the number of nodes that may be down at once. The result matches the output of
     ``clusterwright size --format json``, with the cheapest option first in ``choices``.
     """
+    from planner.sizing.export_sizing import size_export  # imported only when needed
+
     require_number("growth", growth)
     require_number("failures", failures, whole=True)
     require_number("vcpus_per_core", vcpus_per_core)
-    return sizing.size(
+    return size_export(
         read_content(export, "export"),
         read_content(servers, "servers"),
         growth=growth,

@@ -6,11 +6,11 @@ from django.urls import reverse
 from playwright.sync_api import expect
 
 from planner.core.baseline import start_change
+from planner.designer.quick_start import quick_start
 from planner.documents.optional_chapters import CHAPTERS
 from planner.schema import ClosedDates
 from planner.services import worker
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.browser.conftest import sign_in
 from tests.browser.walk import press
 from tests.support.kept_hosts import one_kept_host

@@ -6,10 +6,10 @@ import pytest
 from playwright.sync_api import expect
 
 from planner.designer.answering import derive
+from planner.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow
 from planner.schema import Vm
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from planner.web.grid.sections import BY_SLUG
 from tests.browser.conftest import in_both_modes, sign_in
 from tests.browser.walk import press, save

@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
+from planner.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.browser.conftest import barriers, sign_in
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]

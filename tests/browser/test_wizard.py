@@ -6,10 +6,10 @@ from playwright.sync_api import expect
 
 from planner.designer.answering import answers_of, derive
 from planner.designer.questions.answers import default_answers
+from planner.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.sizing import quick_start
 from planner.web.wizard.steps import LAST, STEPS, WITH_QUESTIONS
 from tests.browser.conftest import barriers, find_message, sign_in
 from tests.browser.walk import choose, download_button, go_to_step, next_button, press

@@ -7,11 +7,11 @@ from itertools import product
 import pytest
 from playwright.sync_api import expect
 
+from planner.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow
 from planner.rules import RULES, check
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.sizing import quick_start
 from tests.browser.conftest import barriers, sign_in
 from tests.browser.walk import change_rows, choose, download_button, go_to_step, press
 

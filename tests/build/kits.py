@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from planner.analysis.network_atc import with_network_atc
+from planner.designer.quick_start import quick_start
 from planner.schema import Interface
-from planner.sizing import quick_start
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import read
 from tests.support.builders import a_network

@@ -7,6 +7,7 @@ import pytest
 from lxml import html
 
 from planner.core.grouping import by_key
+from planner.designer.quick_start import quick_start
 from planner.documents.build_plan import build_plan
 from planner.documents.build_steps.command_line import wrapped
 from planner.documents.build_steps.plan_terms import BLOCK
@@ -14,7 +15,6 @@ from planner.documents.chapters.operation import duties
 from planner.documents.content.steps import Commands
 from planner.documents.html import document_html
 from planner.rules import check
-from planner.sizing import quick_start
 from tests.build.kits import KITS
 from tests.build.planned import planned
 from tests.build.simulated_cluster import DOMAIN_CONTROLLER, ONLY_TARGET

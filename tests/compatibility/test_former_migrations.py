@@ -20,6 +20,7 @@ from planner import plan_json
 from planner.change_plan import dated_tasks
 from planner.change_plan.new_cluster.wave_editing import with_vms_moved
 from planner.core.paths import change_part
+from planner.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow, Revision, User
 from planner.offers.prices import total
 from planner.schema import Application, MaintenanceWindow, MigrationChoices
@@ -37,7 +38,6 @@ from planner.services.plans.stored_plan import plan_with
 from planner.services.plans.undo import restore_plan, restore_revision, revision_like, undo_save
 from planner.services.plans.verdicts import report_of
 from planner.services.project_dates import project_dates
-from planner.sizing import quick_start
 from tests.second_week.person import Person
 from tests.support.progress import open_progress
 from tests.support.projects import release, reloaded

@@ -14,7 +14,7 @@ from planner.core.rename_detection import apply_renames
 from planner.core.renaming import rename_nics
 from planner.designer.design import design
 from planner.designer.questions.identity import with_renamed_nodes
-from planner.sizing import quick_start
+from planner.designer.quick_start import quick_start
 
 FAR_END = ("nodes", 0, "nics", 2, "switch_port")
 

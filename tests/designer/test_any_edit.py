@@ -30,6 +30,7 @@ from planner.designer.port_patterns import WIRING
 from planner.designer.port_traffic import fits_one_table
 from planner.designer.questions.cards import Card
 from planner.designer.questions.room_limits import storage_obstacle
+from planner.designer.quick_start import quick_start
 from planner.designer.stages.storage import storage_types
 from planner.designer.stages.vms import vm_row
 from planner.models import Plan as PlanRow, Project
@@ -37,7 +38,6 @@ from planner.services.import_vms import save_import
 from planner.services.plans.designing import held_back
 from planner.services.plans.saving import create_plan, save_derived_plan, save_edit, save_plan
 from planner.services.plans.undo import undo_save
-from planner.sizing import quick_start
 from planner.web.grid.list_actions import with_copies
 from planner.web.grid.lists import NODES
 from planner.web.wizard.design_changes import describe_design

@@ -15,11 +15,11 @@ from planner.designer.design import STAGES
 from planner.designer.edit import Edit
 from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
+from planner.designer.quick_start import quick_start
 from planner.designer.stage import run_stages
 from planner.designer.stages.vms import vm_row
 from planner.rules import Level, check
 from planner.schema import Certification
-from planner.sizing import quick_start
 from tests.sizing import answer_sets
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import example

@@ -13,9 +13,9 @@ from planner.designer.design import as_entered, design
 from planner.designer.port_traffic import ports_of
 from planner.designer.questions.answer_file import ANSWERS, read_answers
 from planner.designer.questions.question import AnswersError
+from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
 from planner.rules import check
-from planner.sizing import quick_start
 from tests.support.builders import example
 
 TWO_TEAMS = {"NIC1, NIC2": "management, VMs", "NIC3, NIC4": "heartbeat, live migration"}

@@ -12,9 +12,8 @@ from planner.designer.questions.answer_file import read_answers
 from planner.designer.questions.answers import default_answers
 from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import derive_with_warnings
+from planner.designer.quick_start import derive_with_warnings, quick_start
 from planner.rules import check
-from planner.sizing import quick_start
 
 SERVERS = """DL380 Gen11, HPE ProLiant DL360 Gen10 Plus, HPE DL385 Gen10 Plus v2, HP DL380p G8,
 HPE DL380 Gen10 8SFF, HPE Synergy 480 Gen10, Dell PowerEdge R740xd2, Dell R760xs, Dell AX-750,

@@ -7,9 +7,9 @@ from planner.analysis.network_layout.proposed_addresses import proposed_addresse
 from planner.core.paths import with_value
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.questions.question import AnswersError
+from planner.designer.quick_start import quick_start
 from planner.documents.build_steps.node_data import node_data
 from planner.recommendation import recommend
-from planner.sizing import quick_start
 from tests.analysis.failures.designs import fail
 from tests.recommendation.designs import faults
 

@@ -9,9 +9,9 @@ from planner.designer.answering import answers_of, change_answers
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.port_traffic import ports_of
 from planner.designer.questions.cards import Card
+from planner.designer.quick_start import quick_start
 from planner.rules import Level, check
 from planner.rules.report import FAULTS
-from planner.sizing import quick_start
 from tests.recommendation.designs import faults
 from tests.support.clusters import CARDS, for_any_cluster, seeded
 

@@ -3,9 +3,9 @@
 import pytest
 
 from planner.designer.answering import answers_of, change_answers
+from planner.designer.quick_start import quick_start
 from planner.documents.chapters.network_decisions import network_decisions
 from planner.rules import check
-from planner.sizing import quick_start
 from tests.support.kept_hosts import HOST, one_kept_host
 
 

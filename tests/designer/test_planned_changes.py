@@ -20,11 +20,11 @@ from planner.designer.planned_changes import (
     upgrade_windows,
 )
 from planner.designer.port_traffic import storage_nics
+from planner.designer.quick_start import quick_start
 from planner.designer.stages.servers import memory_fits, vcpus_fit
 from planner.designer.stages.vms import vm_row
 from planner.importers.cluster_report.as_read import new_plan
 from planner.rules import Level, check
-from planner.sizing import quick_start
 from tests.support.builders import example
 from tests.support.cluster_reports import parsed, report_of
 from tests.support.clusters import any_cluster, for_any_cluster, seeded

@@ -10,9 +10,9 @@ from planner.core.references import reference_faults
 from planner.core.rename_detection import apply_renames
 from planner.core.vms import volumes_of
 from planner.designer.answering import answers_of, change_answers
+from planner.designer.quick_start import quick_start
 from planner.designer.shared_workload import follow_workload, has_same_workload
 from planner.schema import RecoveryGroup, VmDisk
-from planner.sizing import quick_start
 
 
 @pytest.fixture(scope="module")

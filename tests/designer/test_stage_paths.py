@@ -16,8 +16,8 @@ from planner.core.plan import Plan
 from planner.core.structure import shape_of
 from planner.designer.edit import Edit
 from planner.designer.questions.answers import QUESTIONS
+from planner.designer.quick_start import quick_start
 from planner.designer.stage import stage
-from planner.sizing import quick_start
 
 MODULES = sorted(Path(designer.__file__).parent.rglob("*.py"))
 PATTERN = re.compile(r"[a-z_]+(/[a-z][a-z0-9_]*|/\*)+")

@@ -8,8 +8,8 @@ from planner.core.paths import replace_at, with_value
 from planner.core.renaming import without_broken_references
 from planner.core.vms import volumes_of
 from planner.designer.design import as_entered, design
+from planner.designer.quick_start import quick_start
 from planner.schema import Network, Node, Switch, Volume
-from planner.sizing import quick_start
 from tests.designer.test_changed_answers import changed, faults_of
 
 

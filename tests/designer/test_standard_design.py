@@ -12,12 +12,12 @@ from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers, derive, suggest_again
 from planner.designer.generic_names import is_generic
 from planner.designer.questions.answers import default_answers
+from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
 from planner.designer.standard_design import KEPT, standard_design
 from planner.rules import check
 from planner.schema import Client
 from planner.schema.field_info import fields_with
-from planner.sizing import quick_start
 from tests.support.builders import EXAMPLES
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.generated import count_cases

@@ -13,9 +13,9 @@ from planner.designer.assumptions import with_entered
 from planner.designer.design import as_entered, design
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.rooms import UNNAMED
+from planner.designer.quick_start import quick_start
 from planner.rules import check
 from planner.rules.report import FAULTS
-from planner.sizing import quick_start
 from tests.support.usual_changes import available_changes
 
 STORAGE = {"iSCSI": "iscsi", "FC": "fibre_channel", "S2D": "storage_spaces_direct"}

@@ -11,8 +11,8 @@ from planner.designer.planned_changes import add_node
 from planner.designer.port_traffic import fits_one_table
 from planner.designer.questions.cards import Card, NodeCards
 from planner.designer.questions.question import AnswersError
+from planner.designer.quick_start import quick_start
 from planner.rules import Level, check
-from planner.sizing import quick_start
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.running import running_cluster
 

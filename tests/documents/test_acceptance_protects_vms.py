@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.documents.acceptance.numbered import numbered_tests
 from planner.documents.acceptance.test_cases import choose_failover_tests
 from planner.documents.build_steps.hosts import QUORUM_BUG
 from planner.documents.chapters.acceptance import acceptance_tests
 from planner.rules import check
 from planner.schema import VmNic
-from planner.sizing import quick_start
 from tests.documents.build_steps.plans import by_key, listed, of_version
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named, texts_of

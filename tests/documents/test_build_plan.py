@@ -10,6 +10,7 @@ import pytest
 from PIL import ImageChops
 
 from bench.plans import plan_of
+from planner.designer.quick_start import quick_start
 from planner.documents.build_plan import annex, build_plan
 from planner.documents.build_progress import Task
 from planner.documents.build_steps import steps
@@ -24,7 +25,6 @@ from planner.documents.optional_chapters import CHAPTERS
 from planner.documents.prerequisites import prerequisites
 from planner.rules import check
 from planner.schema import Operations, Requirement
-from planner.sizing import quick_start
 from tests.documents.conftest import DESIGNS, INFO, ISSUED, RARELY_PRINTED, example, html_of
 from tests.documents.corpus import document_named
 from tests.documents.proposal.reading import Html

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.analysis.failures import failure_matrix
+from planner.designer.quick_start import quick_start
 from planner.designer.topic_values import guests
 from planner.documents.cable_sheet import cables
 from planner.documents.chapters.approval import approval
@@ -24,7 +25,6 @@ from planner.documents.prerequisites.storage import storage
 from planner.documents.vm_sheets import vms_by_name
 from planner.offers.bill_of_materials import bill_of_materials, not_included
 from planner.rules import check
-from planner.sizing import quick_start
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 from tests.documents.test_opening_chapters import summary_of
 

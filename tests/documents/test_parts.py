@@ -13,6 +13,7 @@ from planner import plan_json
 from planner.cli import main
 from planner.core.formatting import gib
 from planner.core.paths import map_parts
+from planner.designer.quick_start import quick_start
 from planner.documents.chapters.bill_of_materials import materials
 from planner.documents.chapters.summary_failures import failures_by_kind
 from planner.documents.chapters.summary_tables import purchase_table
@@ -24,7 +25,6 @@ from planner.documents.printing import build_plan_document
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.recommendation import recommend
 from planner.rules import check
-from planner.sizing import quick_start
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
 from tests.recommendation.designs import drawn_design

@@ -8,6 +8,7 @@ import pytest
 from planner.analysis.capacity.memory import memory_with_nodes_down
 from planner.analysis.failures import failure_matrix
 from planner.core.paths import map_parts
+from planner.designer.quick_start import quick_start
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.assumptions import assumed_values
 from planner.documents.chapters.decisions import decisions
@@ -21,7 +22,6 @@ from planner.recommendation import recommend
 from planner.rules import check
 from planner.rules.stages import stage_of
 from planner.schema import Quorum, Witness
-from planner.sizing import quick_start
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 from tests.documents.test_opening_chapters import TWO_NODES, summary_of, text_of

@@ -1,11 +1,11 @@
 """Tests for what the documents say about a cluster in two rooms."""
 
 from planner.core.paths import with_value
+from planner.designer.quick_start import quick_start
 from planner.documents.chapters.room_failures import room_outcomes
 from planner.documents.prerequisites.switch_links import links_and_uplinks
 from planner.documents.proposal.english.site_conditions import site_proviso
 from planner.offers.bill_of_materials import bill_of_materials
-from planner.sizing import quick_start
 
 
 def test_only_array_makes_the_rooms_unequal():

@@ -11,13 +11,12 @@ from planner.core.paths import with_value
 from planner.designer.design import as_entered, design
 from planner.designer.questions.answer_file import read_answers
 from planner.designer.questions.shared_storage import controllers
-from planner.designer.quick_start import derive_with_warnings
+from planner.designer.quick_start import derive_with_warnings, quick_start
 from planner.importers.server_list import read_servers
 from planner.offers.licenses import single_licenses
 from planner.paths import PACKAGE
 from planner.rules import Level, check
 from planner.rules.fixes import FIXES
-from planner.sizing import quick_start
 from planner.sizing.server_choice import as_node
 from tests.recommendation.designs import client_cluster
 from tests.support.builders import an_array, example

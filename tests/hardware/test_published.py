@@ -4,10 +4,10 @@ import pytest
 
 from planner.analysis.capacity import licenses
 from planner.core.paths import with_value
+from planner.designer.quick_start import quick_start
 from planner.offers import offer_json
 from planner.offers.licenses import license_pieces
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from planner.web.sharing.proposal_content import load_released_proposal
 from tests.support.released_proposals import release_offer
 

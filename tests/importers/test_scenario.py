@@ -8,9 +8,9 @@ from planner import plan_json
 from planner.as_built.process import plan_as_read
 from planner.core.plan_templates import for_other_clients
 from planner.designer.answering import answers_of, change_answers
+from planner.designer.quick_start import quick_start
 from planner.importers.vms.merge import merge_inventory
 from planner.importers.vms.selection import ImportChoices
-from planner.sizing import quick_start
 from tests.importers.test_hypervtoolsx import SHEETS
 from tests.importers.test_vm_exports import read
 from tests.support.builders import a_plan, example

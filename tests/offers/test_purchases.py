@@ -11,11 +11,11 @@ from planner.core.paths import map_parts, replace_at, with_value
 from planner.core.purchase_marking import with_upgrades_marked
 from planner.designer.answering import answers_of
 from planner.designer.questions.cards import Card
+from planner.designer.quick_start import quick_start
 from planner.offers.bill_of_materials import bill_of_materials, not_included
 from planner.offers.pieces import owned_pieces, pieces
 from planner.offers.purchases import added_purchases, purchases
 from planner.recommendation import recommend
-from planner.sizing import quick_start
 from planner.web.grid.list_actions import with_copies
 from planner.web.grid.lists import NODES, SWITCHES
 from tests.support.any_plan import BENT, INVENTED, for_any

@@ -12,13 +12,13 @@ from planner import plan_json
 from planner.analysis.capacity.license_versions import license_edition, license_version
 from planner.analysis.capacity.licenses import licenses
 from planner.core.guest_os import is_desktop
+from planner.designer.quick_start import quick_start
 from planner.documents.proposal.hardware_prices import as_planned, plan_prices, with_pieces
 from planner.documents.proposal.languages import LANGUAGES
 from planner.offers.prices import total
 from planner.offers.schema import Offer, Option, Price
 from planner.schema import Hba, Nic, Node, StorageArray, Switch
 from planner.services.offers.quantities import with_option
-from planner.sizing import quick_start
 from tests.support.any_plan import REAL, for_any
 from tests.support.builders import EXAMPLES
 

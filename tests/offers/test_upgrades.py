@@ -10,12 +10,12 @@ from planner.core.paths import map_parts, with_value
 from planner.core.purchase_marking import with_upgrades_marked
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.questions.cards import Card
+from planner.designer.quick_start import quick_start
 from planner.documents.proposal.preparation import prepare
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
 from planner.offers.pieces import owned_pieces, pieces
 from planner.offers.prices import sums
-from planner.sizing import quick_start
 from tests.documents.proposal.test_promises import INFO
 from tests.support.builders import example
 from tests.support.client_designs import client_design

@@ -4,9 +4,9 @@ from collections import Counter
 from dataclasses import fields, is_dataclass, replace
 
 from planner.analysis.capacity.licenses import licenses
+from planner.designer.quick_start import quick_start
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.pieces import owned_pieces, pieces
-from planner.sizing import quick_start
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 
 GUESTS = ("Windows Server 2019", "Windows Server 2022", "Debian 12")

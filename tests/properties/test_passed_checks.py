@@ -4,9 +4,9 @@ from itertools import combinations
 
 from planner.analysis.failures import Component, simulate_failure
 from planner.analysis.failures.effects import Symptom
+from planner.designer.quick_start import quick_start
 from planner.rules import check
 from planner.rules.report import FAULTS
-from planner.sizing import quick_start
 from planner.web.wizard.finding_steps import step_of
 from planner.web.wizard.steps import STEPS
 from tests.support.clusters import any_cluster, for_any_cluster

@@ -7,6 +7,7 @@ import pytest
 
 from planner.core.baseline import start_change
 from planner.core.paths import map_parts, replace_at
+from planner.designer.quick_start import quick_start
 from planner.documents.proposal.english.side_purchases import (
     suggested_lines,
     with_planned_purchases,
@@ -16,7 +17,6 @@ from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
 from planner.offers.schema import Price
 from planner.schema import Drive
-from planner.sizing import quick_start
 from tests.documents.proposal.test_promises import INFO
 from tests.offers.test_purchases import with_nodes_changed
 from tests.support.clusters import any_cluster, for_any_cluster, seeded

@@ -14,13 +14,13 @@ from planner.analysis.placement.drain import drain_node
 from planner.core.assumptions import assumed_places, confirm
 from planner.core.guessed_hardware import assumes_client_feeds
 from planner.core.paths import with_value
+from planner.designer.quick_start import quick_start
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.failures import SUBJECTS
 from planner.documents.proposal.preparation import prepare
 from planner.offers.clauses import Clause
 from planner.offers.stored_texts import clause_of
 from planner.schema import Requirement
-from planner.sizing import quick_start
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.offers import TODAY, offer_for
 

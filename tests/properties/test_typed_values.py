@@ -11,8 +11,8 @@ from planner import plan_json
 from planner.core.accepted_findings import subject_state
 from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers
+from planner.designer.quick_start import quick_start
 from planner.rules import check
-from planner.sizing import quick_start
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 
 TYPED_PER_CLUSTER = 4

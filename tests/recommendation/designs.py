@@ -3,9 +3,9 @@
 import json
 from pathlib import Path
 
+from planner.designer.quick_start import quick_start
 from planner.recommendation.goals import Goals
 from planner.rules import check
-from planner.sizing import quick_start
 
 USUAL_GOALS = Goals()
 DRAWN = Path(__file__).parents[1] / "designer" / "designs" / "1-unlike-servers.json"

@@ -3,10 +3,10 @@
 from dataclasses import replace
 
 from planner.analysis.connections.port_numbers import ports_by_switch
+from planner.designer.quick_start import quick_start
 from planner.recommendation import recommend
 from planner.recommendation.remedies.port_cautions import cautions
 from planner.rules import check
-from planner.sizing import quick_start
 from tests.support.switch_ports import assert_switch_ports_are_respected
 
 

@@ -10,9 +10,9 @@ from planner.core.baseline import start_change
 from planner.core.paths import with_value
 from planner.designer.assumptions import assume
 from planner.designer.node_copies import with_node_count
+from planner.designer.quick_start import quick_start
 from planner.recommendation import recommend, solutions
 from planner.recommendation.costs import COSTS, cost
-from planner.sizing import quick_start
 from planner.sizing.node_size import CORES_PER_SOCKET, MEMORY_GIB
 from tests.recommendation.designs import ENTERED, client_cluster, faults
 from tests.support.generated import count_cases

@@ -3,8 +3,8 @@
 import pytest
 
 from planner.designer.nic_cards import server_kinds
+from planner.designer.quick_start import quick_start
 from planner.recommendation import recommend
-from planner.sizing import quick_start
 from tests.recommendation.designs import keys
 
 XEON = "2 x Xeon Gold 6330, 512 GB"

@@ -2,8 +2,8 @@
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.recommendation import recommend
-from planner.sizing import quick_start
 
 
 @pytest.mark.parametrize("answers", [{"switches": 1}, {"storage": "FC, 1 fabric"}])

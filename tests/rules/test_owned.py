@@ -8,8 +8,8 @@ import pytest
 
 from planner.core.assumptions import assumed_places, confirm
 from planner.designer.answering import answers_of, change_answers
+from planner.designer.quick_start import quick_start
 from planner.rules import check
-from planner.sizing import quick_start
 from tests.support.owned import ARRAYS, EVERYTHING, SERVERS, SWITCHES, owning
 
 OF_SERVERS = {"processor/cores_per_socket", "memory_gib", "nics", "switches"}

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.importers.cluster_report import new_plan
 from planner.rules import check
-from planner.sizing import quick_start
 from tests.support.cluster_reports import parsed
 from tests.support.health_reports import healthy_report
 

@@ -6,7 +6,8 @@ import sys
 
 import pytest
 
-from planner.sizing import quick_start, size
+from clusterwright import size
+from planner.designer.quick_start import quick_start
 
 ANSWERS = {
     "client": "Fabrikam",
@@ -27,7 +28,8 @@ def test_quick_start_and_size_functions_run_without_django_settings():
 import json, os
 os.environ.pop("DJANGO_SETTINGS_MODULE", None)
 from planner import rules
-from planner.sizing import quick_start, size
+from clusterwright import size
+from planner.designer.quick_start import quick_start
 plan = quick_start({ANSWERS!r})
 print(json.dumps([rules.check(plan, stage="proposal").verdict, size({VMS!r}, {SERVERS!r})]))
 """

@@ -5,7 +5,7 @@ from functools import cache
 from pathlib import Path
 
 from planner.core.plan import Plan
-from planner.sizing import quick_start
+from planner.designer.quick_start import quick_start
 
 FOLDER = Path(__file__).parents[1] / "designer" / "designs"
 

@@ -12,7 +12,7 @@ from random import Random
 import pytest
 
 from planner.designer.questions.question import AnswersError
-from planner.sizing import quick_start
+from planner.designer.quick_start import quick_start
 from tests.support.generated import count_cases
 
 EVERYDAY_CLUSTERS = 3

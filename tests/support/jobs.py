@@ -5,13 +5,13 @@ from functools import cache
 from django.test import Client
 from django.urls import reverse
 
+from planner.designer.quick_start import quick_start
 from planner.documents.build_progress import step_progress
 from planner.models import Guest, Membership, User
 from planner.services import sharing
 from planner.services.build_records import mark_tasks_complete
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
-from planner.sizing import quick_start
 from tests.support.orders import Order
 from tests.support.projects import reloaded
 from tests.web.wizard.pages import browser_of, visit

@@ -4,10 +4,10 @@ from dataclasses import replace
 from functools import cache
 
 from planner.designer.change_request import read_request
+from planner.designer.quick_start import quick_start
 from planner.offers.licenses import single_licenses
 from planner.recommendation.completion import design_request
 from planner.schema import OwnedLicenses
-from planner.sizing import quick_start
 
 ASSURED = "software_assurance"
 

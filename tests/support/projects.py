@@ -8,6 +8,7 @@ from django.utils import timezone
 from planner.core.baseline import start_change
 from planner.core.paths import change_part
 from planner.designer.answering import answers_of, change_answers
+from planner.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow, Project, Release
 from planner.plan_json import fingerprint_of
 from planner.services import sharing
@@ -18,7 +19,6 @@ from planner.services.offers.storing import create_offer, current_offer, read_of
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.today import create_project, plan_change
 from planner.services.projects.status_cache import status_of
-from planner.sizing import quick_start
 from tests.support.builders import a_node, a_plan
 from tests.support.running import running_cluster
 

@@ -7,10 +7,10 @@ import pytest
 
 from planner.core.baseline import start_change
 from planner.designer.answering import answers_of, change_answers
+from planner.designer.quick_start import quick_start
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
 from planner.offers.pieces import priced_quantities
-from planner.sizing import quick_start
 
 ANSWERS = {
     "vms": "8 x 2/6/80",

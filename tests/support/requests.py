@@ -3,13 +3,13 @@
 from dataclasses import replace
 from functools import cache
 
+from planner.designer.quick_start import quick_start
 from planner.documents.build_plan import build_plan
 from planner.documents.proposal.english.side_purchases import suggested_lines
 from planner.documents.proposal.preparation import prepare
 from planner.offers.schema import Price
 from planner.rules import check
 from planner.schema import RecoveryGroup
-from planner.sizing import quick_start
 from tests.documents.proposal.test_promises import INFO, sections, text_of
 from tests.support.offers import offer_for
 

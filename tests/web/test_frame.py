@@ -4,9 +4,9 @@ import pytest
 from django.urls import reverse
 
 from planner.core.plan import Plan
+from planner.designer.quick_start import quick_start
 from planner.models import Membership
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts
 from tests.support.pages import form_data
 from tests.support.stored import now

@@ -7,9 +7,9 @@ import pytest
 from planner.analysis.failures import components_of
 from planner.analysis.placement import place_all
 from planner.analysis.placement.tolerance import placement_tolerance
+from planner.designer.quick_start import quick_start
 from planner.rules.checks.vms.vms import not_highly_available
 from planner.schema import ArrayPort, Quorum, Witness
-from planner.sizing import quick_start
 from tests.analysis.failures.designs import (
     CACHE,
     CAPACITY,

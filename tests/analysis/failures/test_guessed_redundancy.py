@@ -8,8 +8,8 @@ from planner.analysis.failures.effects import UNKNOWN, UNNOTICED
 from planner.core.assumptions import assumed_places, confirm
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.assumptions import with_entered
+from planner.designer.quick_start import quick_start
 from planner.rules import check
-from planner.sizing import quick_start
 from tests.support.owned import ARRAYS, SERVERS, SWITCHES, owning
 
 

@@ -9,6 +9,7 @@ import docx
 import pytest
 from lxml import html
 
+from planner.designer.quick_start import quick_start
 from planner.documents import register_sheets
 from planner.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.documents.acceptance.numbered import numbered_tests
@@ -32,7 +33,6 @@ from planner.documents.word.writer import write_word
 from planner.former_wording.released_titles import SUCCESSORS
 from planner.rules import check
 from planner.schema import Interface, Network, Vm
-from planner.sizing import quick_start
 from tests.documents.build_steps.plans import by_key, printed, read
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named, texts_of

@@ -6,6 +6,7 @@ import pytest
 
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.cli.capacity import capacity_lines
+from planner.designer.quick_start import quick_start
 from planner.documents.proposal.english.prices import prices
 from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.facts import Facts
@@ -15,7 +16,6 @@ from planner.documents.proposal.proposal import Proposal
 from planner.offers.schema import Contact, Option, Provider
 from planner.rules import check
 from planner.schema import RecoveryGroup, Requirement
-from planner.sizing import quick_start
 from tests.documents.conftest import example
 from tests.documents.proposal.test_buyer_figures import whole
 from tests.documents.proposal.test_promises import INFO, sections, sixty_vms, text_of

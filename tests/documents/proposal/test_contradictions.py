@@ -7,6 +7,7 @@ import pytest
 from planner.core.baseline import start_change
 from planner.core.host_ports import is_direct
 from planner.designer.planned_changes import add_node
+from planner.designer.quick_start import quick_start
 from planner.documents.proposal.change_effects import Impact, failure_changes
 from planner.documents.proposal.english.side_purchases import needed_purchases
 from planner.documents.proposal.english.solution import solution
@@ -15,7 +16,6 @@ from planner.offers.schema import Offer, Option, Price
 from planner.recommendation import recommend
 from planner.schema import MaintenanceWindow, OwnWork
 from planner.services.offers.quantities import with_change
-from planner.sizing import quick_start
 from tests.documents.proposal.test_promises import text_of
 from tests.documents.proposal.test_running_cluster import improved, prepared, today
 from tests.support.projects import a_running_project, with_node

@@ -3,6 +3,7 @@ from datetime import date
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.documents.proposal.english.failures import (
     SOON,
     describe_recovery,
@@ -13,7 +14,6 @@ from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failure_lines import failure_lines
 from planner.documents.proposal.failures import open_places
 from planner.rules import check
-from planner.sizing import quick_start
 from tests.analysis.failures.designs import pool, with_arrays
 from tests.analysis.failures.test_common_designs import non_uniform, virtual_san
 from tests.designs import DESIGNS

@@ -9,6 +9,7 @@ import pytest
 from planner import cli, plan_json
 from planner.change_plan import dated_clusters, dated_tasks
 from planner.core.formatting import hours
+from planner.designer.quick_start import quick_start
 from planner.documents.content.blocks import Table
 from planner.documents.proposal.dated_work import with_dated_phases
 from planner.documents.proposal.english.migration import migration
@@ -19,7 +20,6 @@ from planner.offers.clauses import Clause
 from planner.offers.clusters import plan_of_clusters
 from planner.offers.schema import Migration, MoveWave, Offer, Phase, Scope
 from planner.schema import Application, MaintenanceWindow, MigrationChoices, OldHost, OwnWork
-from planner.sizing import quick_start
 from tests.change_plan.migrations import vm
 from tests.documents.proposal.reading import word_text
 from tests.documents.proposal.test_own_tasks import client_page

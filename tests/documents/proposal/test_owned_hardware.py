@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.core.plan_templates import for_other_clients
+from planner.designer.quick_start import quick_start
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.preparation import paper_check
 from planner.documents.proposal.english.side_costs import SUPPORT_FOR_OWNED
@@ -21,7 +22,6 @@ from planner.offers.prices import sums, total
 from planner.offers.schema import Offer, Price
 from planner.offers.sold_materials import Sale
 from planner.schema import Requirement
-from planner.sizing import quick_start
 from planner.web.wizard.hardware_changes import describe_hardware
 from tests.documents.proposal.test_promises import INFO
 from tests.support.builders import example

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.risks import risks
 from planner.documents.proposal.english.situation import vms_in_scope
@@ -12,7 +13,6 @@ from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.preparation import prepare
 from planner.offers.phases import ASSESSMENT_PHASES, MIGRATION
 from planner.offers.schema import Duties, Migration, Offer, Phase, Price, Situation, Term
-from planner.sizing import quick_start
 from tests.documents.conftest import example
 from tests.documents.proposal.test_buyer_figures import whole
 from tests.documents.proposal.test_commercial_terms import prepared

@@ -9,6 +9,7 @@ import pytest
 
 from planner.analysis.failures import Component, simulate_failure
 from planner.analysis.failures.effects import OUTAGE
+from planner.designer.quick_start import quick_start
 from planner.documents.content.blocks import Figure, Table
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.standard_texts import TEXTS
@@ -17,7 +18,6 @@ from planner.offers.move_costs import YEARLY, move_costs
 from planner.offers.schedule import with_default_weeks
 from planner.offers.schema import Migration, MoveWave, Offer, Price, Situation
 from planner.schema import Quorum, Witness
-from planner.sizing import quick_start
 from planner.vm_moves.methods import METHODS
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.conftest import example

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.diagrams.cluster import DrawingOptions, draw_cluster
 from planner.documents.content.blocks import Table
 from planner.documents.content.document_info import DocumentInfo
@@ -24,7 +25,6 @@ from planner.offers.schema import (
     Situation,
 )
 from planner.schema import Certification, Client, Requirement
-from planner.sizing import quick_start
 from tests.analysis.failures.designs import with_arrays
 from tests.designs import DESIGNS
 from tests.documents.conftest import example

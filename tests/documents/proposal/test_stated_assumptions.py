@@ -7,6 +7,7 @@ import pytest
 
 from planner.core.assumptions import assumed_places, confirm
 from planner.designer.assumptions import with_entered
+from planner.designer.quick_start import quick_start
 from planner.documents.content.blocks import Table
 from planner.documents.open_questions import open_questions
 from planner.documents.proposal.english.basis import plan_questions
@@ -14,7 +15,6 @@ from planner.documents.proposal.preparation import remarks
 from planner.offers.clauses import Clause
 from planner.rules import check
 from planner.schema import Requirement
-from planner.sizing import quick_start
 from tests.change_plan.test_replication import replaced
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.support.offers import offer_for

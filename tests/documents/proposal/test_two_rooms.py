@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from planner.core.paths import replace_at
-from planner.sizing import quick_start
+from planner.designer.quick_start import quick_start
 from tests.documents.conftest import example
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.proposal.test_running_cluster import first_table

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.recommendation import recommend
 from planner.rules import Level, check
-from planner.sizing import quick_start
 from tests.support.single_failures import single_failures
 
 

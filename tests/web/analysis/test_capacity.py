@@ -11,6 +11,7 @@ from planner.analysis.capacity.volume_space import volume_spaces
 from planner.core.paths import change_part
 from planner.designer.answering import derive
 from planner.designer.questions.answers import default_answers
+from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
 from planner.documents.chapters.capacity import side_by_side
 from planner.documents.chapters.memory import memory
@@ -18,7 +19,6 @@ from planner.rules import check
 from planner.rules.team_policy import TeamPolicy
 from planner.services.plans.saving import create_plan
 from planner.services.team_policy import policy_digest, save_policy
-from planner.sizing import quick_start
 from planner.web.analysis.capacity_answer import capacity_answer
 from tests.support.builders import a_plan, example
 from tests.support.pages import tab_url, texts

@@ -4,8 +4,8 @@ import pytest
 
 from planner import plan_json
 from planner.core.paths import replace_at
+from planner.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.support.stored import now
 
 

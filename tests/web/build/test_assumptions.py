@@ -7,11 +7,11 @@ from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
 from planner.designer.answering import derive
+from planner.designer.quick_start import quick_start
 from planner.designer.reasons import REASONS
 from planner.models import Membership
 from planner.schema import Assumption, Client
 from planner.services.plans.saving import create_plan, save_plan
-from planner.sizing import quick_start
 from planner.web.findings.fix_links import PlanLinks
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import example

@@ -6,6 +6,7 @@ import pytest
 from lxml import html
 
 from planner import plan_json
+from planner.designer.quick_start import quick_start
 from planner.documents.build_plan import build_plan
 from planner.documents.build_progress import all_tasks
 from planner.documents.content.document_info import DocumentInfo
@@ -14,7 +15,6 @@ from planner.documents.html import document_html
 from planner.models import StepRecord
 from planner.schema import StepNote
 from planner.services.plans.today import create_project
-from planner.sizing import quick_start
 from tests.second_week import projects
 from tests.support.jobs import complete_steps, job_at, main_text, open_page
 from tests.support.projects import reloaded, save, with_node

@@ -8,13 +8,13 @@ import pytest
 from django.urls import reverse
 
 from planner.core.paths import replace_at
+from planner.designer.quick_start import quick_start
 from planner.models import Guest
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.schema import Price
 from planner.recommendation import recommend
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan, save_plan
-from planner.sizing import quick_start
 from tests.support.builders import a_plan, example
 from tests.support.jobs import open_page
 from tests.support.projects import a_project, accept, plans_of, release

@@ -2,8 +2,8 @@
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.support.pages import form_data, tab_url
 from tests.support.stored import now
 

@@ -2,10 +2,10 @@
 
 import pytest
 from lxml import html
-
-from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from planner.web.moved_addresses import MERGED_TABS
+
+from planner.designer.quick_start import quick_start
+from planner.services.plans.saving import create_plan
 from tests.support.pages import form_data, tab_url
 from tests.support.stored import now
 

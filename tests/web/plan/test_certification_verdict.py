@@ -6,12 +6,12 @@ from django.urls import reverse
 from lxml import html
 
 from planner.core.paths import with_value
+from planner.designer.quick_start import quick_start
 from planner.documents.chapters.cover import cover
 from planner.documents.chapters.summary_verdict import verdict_box
 from planner.recommendation import recommend
 from planner.rules import check
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from planner.web.findings.findings import build_plan_heading
 from tests.documents.conftest import INFO
 from tests.support.running import running_cluster

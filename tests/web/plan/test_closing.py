@@ -8,6 +8,7 @@ import time_machine
 from django.urls import reverse
 from django.utils import timezone
 
+from planner.designer.quick_start import quick_start
 from planner.models import Project
 from planner.schema import MaintenanceWindow, MigrationChoices
 from planner.services import approval, sharing
@@ -17,7 +18,6 @@ from planner.services.offers.storing import current_offer, read_offer, save_offe
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import plan_change
 from planner.services.proposal_links import ensure_client_link
-from planner.sizing import quick_start
 from tests.support.projects import a_running_project, accept, current_status, release, reloaded
 from tests.support.stages import summaries
 from tests.web.wizard.pages import browser_of, plan_empty_change, press, visit

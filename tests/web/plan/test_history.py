@@ -11,6 +11,7 @@ from planner.core.assumptions import confirm
 from planner.core.paths import replace_at
 from planner.designer.answering import derive
 from planner.designer.questions.answers import default_answers
+from planner.designer.quick_start import quick_start
 from planner.models import Export, Membership, Plan as PlanRow
 from planner.services import jobs
 from planner.services.documents import exports
@@ -18,7 +19,6 @@ from planner.services.plans.revisions import WIZARD
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.verdicts import report_of
 from planner.services.releases import release_plan
-from planner.sizing import quick_start
 from planner.web.plan.history import HistoryEntry
 from tests.support.builders import example
 

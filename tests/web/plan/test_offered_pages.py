@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.designer.quick_start import quick_start
 from planner.importers.vms.files import read_inventory
 from planner.services.moves import change_settings
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.support.builders import a_plan
 from tests.support.exports import rvtools, vm_row
 from tests.support.vm_imports import add_export

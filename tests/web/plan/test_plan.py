@@ -12,6 +12,7 @@ from planner import rules
 from planner.core.formatting import pluralize
 from planner.designer.answering import derive
 from planner.designer.questions.answers import Answers
+from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
 from planner.models import Guest, Membership
 from planner.schema import CapacityPolicy, Certification, Storage
@@ -21,7 +22,6 @@ from planner.services.plans.saving import create_plan
 from planner.services.plans.verdicts import settle_verdicts
 from planner.services.projects.stages import enter_stage
 from planner.services.releases import release_plan
-from planner.sizing import quick_start
 from planner.web.findings.findings import verdict_sentence
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import questions_of

@@ -9,11 +9,11 @@ from lxml import html
 from planner import schema
 from planner.core.plan import Plan
 from planner.core.question_sentences import QUESTIONS
+from planner.designer.quick_start import quick_start
 from planner.documents.chapters.verdict_reason import supported_sentence
 from planner.rules import check
 from planner.rules.problems import problems
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import questions_of
 from tests.support.client_designs import client_design

@@ -6,6 +6,7 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
+from planner.designer.quick_start import quick_start
 from planner.documents.build_progress import step_progress
 from planner.models import Guest, Plan as PlanRow, Project
 from planner.offers.purchases import purchases
@@ -21,7 +22,6 @@ from planner.services.plans.recycle_bin import move_to_recycle_bin
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import become_today
 from planner.services.projects.stages import enter_stage
-from planner.sizing import quick_start
 from tests.change_plan.own_work import with_work
 from tests.support.kept_hosts import one_kept_host
 from tests.support.projects import a_project, accept, current_status, release, reloaded, save

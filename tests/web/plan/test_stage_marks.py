@@ -8,6 +8,7 @@ import time_machine
 from django.urls import reverse
 from django.utils import timezone
 
+from planner.designer.quick_start import quick_start
 from planner.documents.build_progress import step_progress
 from planner.models import Plan as PlanRow, StepRecord
 from planner.rules import Level
@@ -15,7 +16,6 @@ from planner.schema import AcceptedFinding
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import set_closed
-from planner.sizing import quick_start
 from tests.support.builders import example
 from tests.support.jobs import (
     STAGES,

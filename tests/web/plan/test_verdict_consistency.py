@@ -12,6 +12,7 @@ from django.urls import reverse
 
 from planner import plan_json
 from planner.cli import main
+from planner.designer.quick_start import quick_start
 from planner.documents.chapters.cover import cover
 from planner.documents.content.document_info import DocumentInfo
 from planner.rules import check
@@ -21,7 +22,6 @@ from planner.services.clients.clients import client_key
 from planner.services.offers.options import save_as_option
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan
-from planner.sizing import quick_start
 from tests.support.builders import example
 from tests.support.kept_hosts import HOST, one_kept_host
 from tests.support.pages import tab_url, texts

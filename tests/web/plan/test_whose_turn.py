@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.designer.quick_start import quick_start
 from planner.documents.build_progress import step_progress
 from planner.models import Membership, OutgoingEmail, StepRecord
 from planner.offers.schema import Contact
@@ -15,7 +16,6 @@ from planner.services.offers.storing import read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from planner.services.teams.members import remove_member
-from planner.sizing import quick_start
 from tests.support.builders import example
 from tests.support.jobs import job_at
 from tests.support.projects import a_project, accept, current_status, release, reloaded

@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.designer.quick_start import quick_start
 from planner.models import Guest
 from planner.services import sharing
 from planner.services.plans.today import create_project
-from planner.sizing import quick_start
 from tests.support.projects import a_running_project, with_node
 from tests.web.wizard.pages import Page, visit
 

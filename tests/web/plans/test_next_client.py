@@ -9,12 +9,12 @@ from planner import plan_json
 from planner.core.assumptions import is_assumed
 from planner.core.plan_templates import for_other_clients
 from planner.designer.answering import answers_of
+from planner.designer.quick_start import quick_start
 from planner.models import LibraryEntry, Plan as PlanRow
 from planner.schema import OwnStep, OwnWork
 from planner.services import library
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project
-from planner.sizing import quick_start
 from tests.support.marked_plans import MARK, lines_with_mark, marked
 from tests.support.marks import text_of
 from tests.web.wizard.pages import Page, example, open_step, visit

@@ -16,6 +16,7 @@ import pypdfium2
 import pytest
 from django.urls import reverse
 
+from planner.designer.quick_start import quick_start
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_html
 from planner.documents.pdf.child import typesetter
@@ -35,7 +36,6 @@ from planner.services import sharing
 from planner.services.offers.options import options_of
 from planner.services.offers.storing import create_offer, current_offer, save_offer
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.documents.proposal.reading import Html, no_pictures, plain, sheet, word_text
 from tests.support.builders import example
 from tests.support.exports import rvtools, vm_row

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.services.offer_defaults import is_unnamed_device
 from planner.services.offers.first_offer import first_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.support.offers import offer_for
 from tests.support.pages import form_data
 

@@ -4,12 +4,12 @@ import pytest
 from django.urls import reverse
 
 from planner.designer.answering import derive
+from planner.designer.quick_start import quick_start
 from planner.services.approval import request_review
 from planner.services.plans.saving import create_plan
 from planner.services.plans.verdicts import report_of
 from planner.services.projects.stages import enter_stage
 from planner.services.releases import release_plan
-from planner.sizing import quick_start
 from tests.support.projects import accept, reloaded
 from tests.support.released_proposals import release_offer
 from tests.web.plan.test_project_stages import ANSWERS

@@ -4,10 +4,10 @@ import pytest
 from django.urls import reverse
 
 from planner.core.paths import with_value
+from planner.designer.quick_start import quick_start
 from planner.services.offers.options import options_of
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.support.offers import offer_for
 
 

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.documents.content.blocks import Callout
 from planner.documents.proposal.edits.passages import list_passages
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.support.builders import example
 from tests.support.jobs import client_link, job_at, open_link, open_page, three_nic_plan
 from tests.support.orders import Order

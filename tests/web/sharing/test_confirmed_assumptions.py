@@ -6,9 +6,9 @@ import pytest
 from django.test import Client
 
 from planner.core.paths import map_parts
+from planner.designer.quick_start import quick_start
 from planner.models import ClientReply
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.support.jobs import client_link, editing_guest, open_link, open_page
 from tests.support.orders import Order
 from tests.support.projects import a_project, reloaded, save

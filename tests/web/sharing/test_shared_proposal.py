@@ -9,6 +9,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.text import slugify
 
+from planner.designer.quick_start import quick_start
 from planner.models import ClientReply, ShareLink
 from planner.offers import offer_json
 from planner.offers.prices import total, vat
@@ -19,7 +20,6 @@ from planner.services.client_replies import settle_reply
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.proposal_links import ensure_client_link, proposal_for_link
 from planner.services.releases import withdraw_release
-from planner.sizing import quick_start
 from planner.web.sharing.proposal_content import ProposalContent, load_released_proposal
 from tests.compatibility.former_wording import former
 from tests.documents.proposal.reading import Html, plain

@@ -6,9 +6,9 @@ import pytest
 from django.urls import reverse
 
 from planner.core.assumptions import confirm_edited
+from planner.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
-from planner.sizing import quick_start
 from tests.web.wizard.pages import visit
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from planner.core.value_changes import changes
 from planner.designer.port_traffic import TRAFFIC
-from planner.sizing import quick_start
+from planner.designer.quick_start import quick_start
 
 FOLDER = Path(__file__).parents[2] / "designer" / "designs"
 EXAMPLE_VMS = ("Small", "Medium", "Large")

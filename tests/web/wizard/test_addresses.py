@@ -2,8 +2,8 @@
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from tests.support.running import running_cluster
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step

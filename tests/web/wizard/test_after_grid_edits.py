@@ -5,11 +5,11 @@ from django.urls import reverse
 
 from planner.analysis.several_clusters import addresses_used_twice
 from planner.core.assumptions import assumed_places
+from planner.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow
 from planner.rules import Level, check
 from planner.services.offers.options import add_option
 from planner.services.releases import release_plan
-from planner.sizing import quick_start
 from tests.support.pages import form_data
 from tests.support.stored import now
 from tests.web.requirements.test_import_vms import bring_in, upload

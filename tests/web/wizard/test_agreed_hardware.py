@@ -5,10 +5,10 @@ from django.urls import reverse
 
 from planner.change_plan import change_plan
 from planner.core.paths import change_part
+from planner.designer.quick_start import quick_start
 from planner.rules import Level, check
 from planner.services.plans.designing import held_back
 from planner.services.plans.today import create_project
-from planner.sizing import quick_start
 from tests.second_week.projects import replacement
 from tests.services.test_started_migration import tick
 from tests.support.projects import a_running_project, plans_of, reloaded, save

@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from planner.core.paths import with_value
+from planner.designer.quick_start import quick_start
 from planner.models import Membership
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import OfferConflictError, read_offer, save_offer
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.saving import create_plan, save_plan
-from planner.sizing import quick_start
 from tests.support.projects import save
 from tests.web.wizard.pages import browser_of, open_step
 

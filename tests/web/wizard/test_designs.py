@@ -2,9 +2,9 @@
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.models import Nic
 from planner.services.plans.stored_plan import snapshot
-from planner.sizing import quick_start
 from planner.web.wizard.steps import WITH_QUESTIONS
 from tests.web.wizard.designs import (
     DESIGNS,

@@ -9,12 +9,12 @@ from planner.core.assumptions import assumed_places
 from planner.core.hardware import change_parts
 from planner.core.paths import replace_at
 from planner.core.plan import Plan
+from planner.designer.quick_start import quick_start
 from planner.models import Guest
 from planner.rules import check
 from planner.schema import Vm, VmDisk
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import add_option
-from planner.sizing import quick_start
 from planner.web.wizard.certification import models_of
 from tests.support.builders import EXAMPLES
 from tests.support.generated import EXHAUSTIVE

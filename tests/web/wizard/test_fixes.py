@@ -3,10 +3,10 @@
 import pytest
 
 from planner.core.paths import with_value
+from planner.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow
 from planner.rules import RULES
 from planner.services.releases import release_plan
-from planner.sizing import quick_start
 from tests.recommendation.designs import drawn_design, faults
 from tests.support.stored import now
 from tests.web.wizard.pages import Page, open_step

@@ -4,8 +4,8 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow
-from planner.sizing import quick_start
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step, visit
 

@@ -3,8 +3,8 @@
 import pytest
 
 from planner.designer.answering import answers_of
+from planner.designer.quick_start import quick_start
 from planner.services.plans.stored_plan import snapshot
-from planner.sizing import quick_start
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step
 

@@ -9,8 +9,8 @@ from planner.analysis.capacity.owned_licenses import unlicensed_cores
 from planner.core.assumptions import is_assumed
 from planner.core.paths import change_part
 from planner.designer.questions.question import AnswersError
+from planner.designer.quick_start import quick_start
 from planner.schema import OwnedLicenses
-from planner.sizing import quick_start
 from tests.support.licenses import ASSURED, cluster, owning, running
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step

@@ -10,6 +10,7 @@ from django.urls import reverse
 from planner.change_plan import change_plan
 from planner.core.formatting import hours
 from planner.core.paths import replace_at, with_value
+from planner.designer.quick_start import quick_start
 from planner.diagrams.cluster.old_hosts import draw_old_hosts
 from planner.models import Membership
 from planner.schema import (
@@ -22,7 +23,6 @@ from planner.schema import (
 )
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project
-from planner.sizing import quick_start
 from tests.change_plan.replacements import offline_move, waves_of
 from tests.support.progress import open_progress
 from tests.web.wizard.pages import browser_of, open_step

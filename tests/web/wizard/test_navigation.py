@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.rules import RULES, Level, check
 from planner.schema import AcceptedFinding
-from planner.sizing import quick_start
 from planner.web.wizard import summaries
 from planner.web.wizard.finding_steps import BY_RULE, step_of
 from planner.web.wizard.navigation import navigation

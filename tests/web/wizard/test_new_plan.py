@@ -7,10 +7,10 @@ from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
 from planner.core.hardware import model_of
+from planner.designer.quick_start import quick_start
 from planner.models import Membership, Plan as PlanRow, Team
 from planner.schema import Certification, Node, StorageArray
 from planner.services.library import save_hardware_models
-from planner.sizing import quick_start
 from planner.web.wizard.steps import WITH_QUESTIONS
 from tests.support.builders import a_plan
 from tests.support.stored import now

@@ -2,8 +2,8 @@
 
 import pytest
 
+from planner.designer.quick_start import quick_start
 from planner.services.releases import release_plan
-from planner.sizing import quick_start
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step
 

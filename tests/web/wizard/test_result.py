@@ -4,10 +4,10 @@ import pytest
 from django.urls import reverse
 
 from planner.core.paths import with_value
+from planner.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow
 from planner.recommendation.declining import with_declined
 from planner.services.plans.stored_plan import snapshot
-from planner.sizing import quick_start
 from tests.recommendation.designs import drawn_design, faults
 from tests.web.wizard.pages import open_step, visit
 

@@ -8,6 +8,7 @@ import pytest
 from planner.core.baseline import start_change
 from planner.core.formatting import TIMES, gbps
 from planner.designer.planned_changes import replace_array, replace_servers
+from planner.designer.quick_start import quick_start
 from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Guest
 from planner.offers.open_prices import group_of
@@ -15,7 +16,6 @@ from planner.offers.pieces import pieces
 from planner.offers.schema import Offer, Option, Price
 from planner.services.offers.storing import create_offer
 from planner.services.releases import release_plan
-from planner.sizing import quick_start
 from planner.web.wizard import price_change
 from tests.documents.change_steps.changes import sound
 from tests.documents.test_beside_cluster import with_unassigned_space

@@ -3,7 +3,7 @@
 import pytest
 
 from planner.designer.questions.question import AnswersError
-from planner.sizing import quick_start
+from planner.designer.quick_start import quick_start
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step
 

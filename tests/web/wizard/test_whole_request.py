@@ -7,11 +7,11 @@ from django.urls import reverse
 
 from planner.core.assumptions import is_assumed
 from planner.core.faults import InputError
+from planner.designer.quick_start import quick_start
 from planner.documents.open_questions import open_questions
 from planner.rules import check
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan
-from planner.sizing import quick_start
 from planner.web.wizard.workload import Row
 from tests.documents.proposal.test_stated_assumptions import (
     on_client_switches,
