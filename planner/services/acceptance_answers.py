@@ -30,17 +30,11 @@ class AssumptionAnswer:
         return self.answer == NO and clause_of(f"{self.text}.") is Clause.TWO_CIRCUITS
 
 
-def order_details(reply: ClientReply) -> list[str]:
-    """Return the lines of an acceptance with the purchase order number and the optional items."""
-    return [line for line in reply.text.splitlines() if line.startswith((PURCHASE_ORDER, ORDERED))]
-
-
 def not_confirmed(reply: ClientReply) -> list[AssumptionAnswer]:
     """Return the assumptions to which the accepting client answered "No" or "I do not know"."""
-    details = order_details(reply)
     answers = []
     for line in reply.text.splitlines():
-        if line in details:
+        if line.startswith((PURCHASE_ORDER, ORDERED)):
             continue
         assumption, _, answer = line.rpartition(": ")
         if assumption and answer in (NO, UNSURE):

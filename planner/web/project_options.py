@@ -18,6 +18,7 @@ class ProjectOption:
 
     row: PlanRow
     name: str
+    is_guest: bool
 
     @property
     def label(self) -> str:
@@ -25,12 +26,15 @@ class ProjectOption:
 
     @property
     def decision(self) -> str:
-        """Return what the client decided about this option, or "" if there is no decision."""
-        if self.row.completed_in:
+        """Return what was decided about this option, or "". Guests learn of no acceptance."""
+        row = self.row
+        if row.completed_in:
             return "Completed"
-        if self.row.cluster or not self.row.project.accepted_id:
+        if row.is_closed:
+            return "Not chosen"
+        if row.cluster or self.is_guest or not row.project.chosen_id:
             return ""
-        return "Not chosen" if self.row.is_closed else "Accepted"
+        return "Accepted" if row.project.accepted_id else "Chosen"
 
 
 def project_options(rows: Sequence[PlanRow], *, is_guest: bool) -> list[ProjectOption]:
@@ -44,7 +48,8 @@ def project_options(rows: Sequence[PlanRow], *, is_guest: bool) -> list[ProjectO
         if not is_guest:
             name_by_letter.update(_names_in_proposal(rows[0]))
     return [
-        ProjectOption(row, name_by_letter.get(row.letter) or describe_design(row)) for row in rows
+        ProjectOption(row, name_by_letter.get(row.letter) or describe_design(row), is_guest)
+        for row in rows
     ]
 
 

@@ -14,7 +14,7 @@ from planner.offers.purchases import purchases
 from planner.recommendation import recommend
 from planner.schema import Client, Requirement
 from planner.services.offers.first_offer import create_first_offer
-from planner.services.offers.options import add_option, options_of
+from planner.services.offers.options import CannotPlanError, add_option, options_of
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.baselines import StateError
 from planner.services.plans.designing import is_committed
@@ -22,7 +22,6 @@ from planner.services.plans.merging import ConflictChoices
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import plan_with, snapshot
 from planner.services.plans.today import (
-    CannotPlanError,
     become_today,
     is_outdated,
     plan_change,

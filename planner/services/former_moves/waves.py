@@ -22,7 +22,7 @@ from planner.services.former_moves.packing import plan_waves
 from planner.services.former_moves.schedule import MovePeriod, wave_days
 from planner.services.former_moves.settings import WaveSettings
 from planner.services.moves import StoredMove
-from planner.services.offers.released import released_calendar
+from planner.services.offers.released import released_offer
 from planner.vmware.costs import cores_billed
 
 MAX_NAMED = 2  # groups listed in a wave's name
@@ -94,7 +94,8 @@ def former_period(
     row: PlanRow, plan: Plan, stored: StoredMove, draft: Offer | None
 ) -> MovePeriod | None:
     """Return the days that the published proposal, or else the draft, had for the migration."""
-    dates = released_calendar(row)
+    offer = released_offer(row)
+    dates = calendar(offer) if offer and offer.start_on and offer.valid_until else None
     if dates is None and draft is not None:
         if draft.phases is None:
             draft = replace(draft, phases=scale_migration(LANGUAGES["en"].texts.phases, plan))

@@ -5,8 +5,9 @@ from typing import NamedTuple
 from planner.documents.proposal.corrected_quantities import corrected_quantities
 from planner.models import Offer as StoredOffer
 from planner.services.offers.drafts import Draft
-from planner.services.offers.released import released_offer
+from planner.services.offers.released import offer_in
 from planner.services.offers.storing import read_offer
+from planner.services.proposal_links import versions_of
 
 
 class Corrections(NamedTuple):
@@ -16,7 +17,8 @@ class Corrections(NamedTuple):
 
 def find_corrections(stored: StoredOffer, draft: Draft) -> Corrections:
     """Compare a draft with the version that the client has, or else with the saved offer."""
-    published = released_offer(stored.plan)
+    version = versions_of(stored.plan).latest
+    published = offer_in(version) if version else None
     if published and set(published.keys).isdisjoint(draft.offer.keys):
         published = None  # It was for another job, such as the assessment.
     earlier = published or read_offer(stored)

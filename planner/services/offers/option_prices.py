@@ -6,6 +6,7 @@ from typing import NamedTuple
 from planner.models import Plan as PlanRow, User
 from planner.offers.prices import total
 from planner.offers.schema import Offer
+from planner.services.offers.accepted import accepted_order
 from planner.services.offers.drafts import Draft, draft
 from planner.services.offers.options import offers_assessment
 from planner.services.offers.released import released_offer
@@ -30,13 +31,13 @@ def option_prices(row: PlanRow, user: User) -> tuple[Offer | None, Mapping[str, 
     stored = current_offer(first)
     if stored is None:
         return None, {}
-    accepted = released_offer(first) if first.project.accepted_id else None
-    if accepted:  # the accepted price stands, even if the draft changes
-        return accepted, _prices_in(accepted)
-    offer = read_offer(stored)
+    order = accepted_order(first)
+    offer = order.offer if order else read_offer(stored)
     if offers_assessment(offer, first) and first.other_plans.exists():
         return None, {}
-    current = draft(first, offer, user)
+    if order:
+        return offer, _prices_in(offer)
+    current = draft(first, offer, user, all_options=True)
     return offer, {
         **_prices_in(current.prepared.proposal.offer),
         **_totals_published_without_services(first, current),

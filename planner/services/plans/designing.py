@@ -29,7 +29,7 @@ def other_clusters(row: PlanRow, user: User) -> tuple[Plan, ...]:
 def is_committed(row: PlanRow) -> bool:
     """Return whether a plan is published, accepted, being built or in operation."""
     project = row.project
-    has_manual_stage = project.accepted_at or project.ordered_at or project.in_operation_at
+    has_manual_stage = project.ordered_at or project.in_operation_at
     if row.stage != "proposal" or has_manual_stage:
         return True
     plan_or_proposal = Q(plan=row) | Q(plan=row.proposal_plan, offer__isnull=False)

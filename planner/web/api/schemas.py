@@ -107,7 +107,7 @@ class PlanSummary(Schema):
     )
     is_closed: bool = Field(
         default=False,
-        description="Whether the plan is read-only because the client accepted another option.",
+        description="Whether the plan is read-only because another option was chosen.",
     )
 
     @classmethod

@@ -79,7 +79,7 @@ class Job:
         """Return the number of open questions by the milestone at which they are due."""
         sale = self.sale
         acceptance = ""
-        if sale and sale.proposal_id and "accepted" in sale.dates:
+        if sale and sale.option:
             acceptance = f"{sale.proposal_id} {sale.dates['accepted']}"
         return question_counts(self.row, acceptance, is_bought=self.stage.is_bought)
 

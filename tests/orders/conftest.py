@@ -1,0 +1,25 @@
+from datetime import UTC, datetime, time
+
+import pytest
+import time_machine
+
+from tests.orders.deal import Deal, two_options
+from tests.support.clock import TODAY
+
+
+@pytest.fixture(autouse=True)
+def _without_pdfs(stub_proposal_pdf, monkeypatch):
+    """Print neither proposals nor the pages that record the client's answers."""
+    monkeypatch.setattr("planner.services.worker.print_next_answer", lambda: False)
+
+
+@pytest.fixture
+def clock():
+    with time_machine.travel(datetime.combine(TODAY, time(12), UTC).timestamp()) as traveler:
+        yield traveler
+
+
+@pytest.fixture
+def deal(team, alice):
+    """Return a project with three servers in option A and four in B."""
+    return Deal(two_options(team, alice), alice)
