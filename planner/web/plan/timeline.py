@@ -4,6 +4,7 @@ import datetime
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from django.db.models import Q
 from django.urls import reverse
 from django.utils.text import capfirst
 
@@ -118,7 +119,11 @@ def _client_events(opened: OpenedPlan) -> Iterator[JobEvent]:
 
 def _logged(opened: OpenedPlan, options: Sequence[PlanRow]) -> Iterator[JobEvent]:
     first = opened.row.proposal_plan
-    events = Event.objects.filter(team=first.team_id, plan_code__in=[row.code for row in options])
+    # A former team keeps whom it gave access, and what it did for a former client.
+    moves_with_plan = Q(kind__regex=r"^(plan|evidence)\.", at__gte=first.created_at)
+    codes = PlanRow.objects.filter(pk__in=[row.pk for row in options]).values("code")
+    events = Event.objects.filter(plan_code__in=codes)
+    events = events.filter(Q(team=first.team_id) | moves_with_plan)
     events = events.filter(kind__regex=f"^({'|'.join(LOGGED)})").exclude(salt="").exclude(by=None)
     if first.client_since_at:
         events = events.filter(at__gte=first.client_since_at)
