@@ -1,4 +1,4 @@
-"""Saves the supplier's date in the proposal, and publishes the dates that follow from it."""
+"""Saves the supplier's date in the proposal."""
 
 from dataclasses import replace
 from uuid import UUID
@@ -8,15 +8,13 @@ from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
-from planner.models import Action
 from planner.offers.offer_json import InvalidOfferError
 from planner.services.offers.accepted import is_accepted
 from planner.services.offers.storing import OfferConflictError, current_offer, offer_at, save_offer
 from planner.web.http import PageRequest
 from planner.web.order.dates import DeliveryForm
 from planner.web.order.order_list import render_page
-from planner.web.plan_access import open_plan, plan_page, recoverable_text_page
-from planner.web.proposal.new_dates import publish_shown_dates
+from planner.web.plan_access import open_plan, plan_page
 
 NO_ORDER = "The date was not saved, because the proposal is no longer accepted."
 CONFLICT = (
@@ -49,12 +47,3 @@ def save(request: PageRequest, code: UUID) -> HttpResponse:
             messages.success(request, f"Delivery date {'saved' if day else 'removed'}.")
             return redirect("plan-documents-order", code)
     return render_page(request, opened, delivery_form=form)
-
-
-@recoverable_text_page
-@require_POST
-def publish_dates(request: PageRequest, code: UUID) -> HttpResponse:
-    opened = open_plan(request, code, Action.RELEASE, for_team=True)
-    if form := publish_shown_dates(request, opened):
-        return render_page(request, opened, dates_form=form)
-    return redirect("plan-documents-order", code)

@@ -4,7 +4,6 @@ from typing import Any
 
 from django import forms
 from django.db.models import QuerySet
-from django.http import QueryDict
 
 from planner.models import Review, User
 
@@ -71,14 +70,3 @@ class WithdrawReleaseForm(forms.Form):
         max_length=1000,
         widget=TEXT,
     )
-
-
-class NewDatesForm(forms.Form):
-    """Asks for the reason that an order has new dates."""
-
-    note = forms.CharField(
-        label="Reason (optional)", help_text="The client reads it.", max_length=500, required=False
-    )
-
-    def __init__(self, data: QueryDict | None = None) -> None:
-        super().__init__(data, auto_id="dates_%s")  # The form that publishes has a note too.

@@ -32,7 +32,25 @@ def _vmware_licenses(proposal: Proposal, key: str) -> Iterator[str]:
         if last and last.ends_on and source_platform(cluster.plan) == "vmware":
             days.append(last.ends_on)
     missed = deadlines_of(proposal.offer, proposal.work[key])
-    subscriptions = [deadline.last_day for deadline in missed if deadline.kind == "vmware"]
-    renewal = f", which needs a renewal after {date(min(subscriptions))}" if subscriptions else ""
-    if days:
-        yield f"Keep your VMware licenses active until {date(max(days))}{renewal}."
+    subscriptions = [deadline for deadline in missed if deadline.kind == "vmware"]
+    if not days:
+        return
+    advice = f"Keep your VMware licenses active until {date(max(days))}"
+    if not subscriptions:
+        yield f"{advice}."
+        return
+    ends_on = min(deadline.last_day for deadline in subscriptions)
+    wave_days = [deadline.last_wave_on for deadline in subscriptions if deadline.last_wave_on]
+    if not wave_days:
+        yield f"{advice}, which needs a renewal after {date(ends_on)}."
+    elif max(wave_days) > ends_on:
+        yield (
+            f"{advice}, which needs a renewal after {date(ends_on)}, because the last virtual "
+            f"machine moves on {date(max(wave_days))}."
+        )
+    else:
+        yield (
+            f"The last virtual machine moves on {date(max(wave_days))}, and your VMware "
+            f"subscription ends on {date(ends_on)}. You need a renewal only to be able to roll "
+            f"back until {date(max(days))}."
+        )

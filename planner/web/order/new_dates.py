@@ -14,9 +14,10 @@ from planner.services.proposal_links import versions_of
 from planner.services.sharing import TooManyLinksError
 from planner.web.downloads import start_download
 from planner.web.http import PageRequest
+from planner.web.order.dates import NewDatesForm
+from planner.web.order.order_list import render_page
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page, recoverable_text_page
-from planner.web.proposal.review_forms import NewDatesForm
-from planner.web.proposal.send import proposal_or_404, render_page
+from planner.web.proposal.send import proposal_or_404
 from planner.web.rate_limits import limits_documents
 
 CHANGED = "The dates have changed since you opened this page. Review them, then publish them."
@@ -24,14 +25,14 @@ CHANGED = "The dates have changed since you opened this page. Review them, then 
 
 @recoverable_text_page
 @require_POST
-def send(request: PageRequest, code: UUID) -> HttpResponse:
+def publish_dates(request: PageRequest, code: UUID) -> HttpResponse:
     opened = open_plan(request, code, Action.RELEASE, for_team=True)
-    if form := publish_shown_dates(request, opened):
+    if form := _publish_shown_dates(request, opened):
         return render_page(request, opened, dates_form=form)
-    return redirect("plan-proposal-send", code)
+    return redirect("plan-documents-order", code)
 
 
-def publish_shown_dates(request: PageRequest, opened: OpenedPlan) -> NewDatesForm | None:
+def _publish_shown_dates(request: PageRequest, opened: OpenedPlan) -> NewDatesForm | None:
     """Publish the dates that the page has shown, or else return the form with its errors.
 
     No price or term changes, so nobody approves them.
@@ -60,11 +61,11 @@ def publish_shown_dates(request: PageRequest, opened: OpenedPlan) -> NewDatesFor
 @plan_page
 @require_POST
 @limits_documents
-def pdf(request: PageRequest, code: UUID) -> HttpResponse:
+def download_dates(request: PageRequest, code: UUID) -> HttpResponse:
     opened = open_plan(request, code, Action.READ, for_team=True)
-    version = versions_of(opened.row).in_force
+    version = versions_of(opened.row).ordered
     sent = version.new_dates.first() if version else None
     if not (version and version.offer and sent):
         messages.info(request, "No new dates have been published for this order.")
-        return redirect("plan-proposal-send", code)
+        return redirect("plan-documents-order", code)
     return start_download(request, opened.row, request_new_dates(version.offer, sent, request.user))
