@@ -10,7 +10,7 @@ from planner.change_plan import change_plan
 from planner.core.formatting import date
 from planner.models import Plan as PlanRow, User
 from planner.services.done_tasks import LoggedDayError, correct_done_day, done_tasks
-from planner.web.forms.planned_day import PlannedDayField
+from planner.web.forms.planned_day import PlannedDayField, ask_about_day
 
 MAX_DAYS_BEFORE_PLAN = 90  # A plan may have been imported after the work began.
 NOT_DONE = "This task is no longer marked as done. Select another one."
@@ -49,6 +49,13 @@ class CompletionForm(forms.Form):
             raise forms.ValidationError("This is long before the plan was created. Check the year.")
         return day
 
+    def clean(self) -> None:
+        key, day = self.cleaned_data.get("task"), self.cleaned_data.get("done_on")
+        built_on = _built_on(self.row, key) if key and day else None
+        if day and built_on and day < built_on:
+            doubt = f"The cluster for this wave was built later, on {date(built_on)}."
+            ask_about_day(self, "done_on", doubt)
+
     def save(self, by: User) -> bool:
         """Return whether the date was saved. If not, the form has an error that says why."""
         if self.is_valid():
@@ -69,3 +76,13 @@ def _finished_tasks(row: PlanRow) -> list[tuple[str, str]]:
         for task in reversed(change.tasks)
         if task.key in done
     ]
+
+
+def _built_on(row: PlanRow, key: str) -> datetime.date | None:
+    """Return when the work before the first wave was finished, if ``key`` is that of a wave."""
+    change = change_plan(row.document)
+    if all(wave.key != key for wave in change.waves):
+        return None
+    done = done_tasks(row, row.document, change)
+    build = change.tasks[: change.tasks.index(change.waves[0])]
+    return max((done[task.key].date() for task in build if task.key in done), default=None)

@@ -10,7 +10,14 @@ from django.views.decorators.http import require_POST
 
 from planner.offers.offer_json import InvalidOfferError
 from planner.services.offers.accepted import is_accepted
-from planner.services.offers.storing import OfferConflictError, current_offer, offer_at, save_offer
+from planner.services.offers.storing import (
+    OfferConflictError,
+    current_offer,
+    offer_at,
+    read_offer,
+    save_offer,
+)
+from planner.web.forms.delivery_day import check_delivery
 from planner.web.http import PageRequest
 from planner.web.order.dates import DeliveryForm
 from planner.web.order.order_list import render_page
@@ -32,6 +39,7 @@ def save(request: PageRequest, code: UUID) -> HttpResponse:
         messages.warning(request, NO_ORDER)
         return redirect("plan-documents-order", code)
     form = DeliveryForm(request.POST)
+    check_delivery(form, opened.row, read_offer(stored).delivery_on)
     if form.is_valid():
         version = min(form.cleaned_data["version"], stored.version)
         day = form.cleaned_data["delivery_on"]
