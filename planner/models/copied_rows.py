@@ -1,47 +1,36 @@
-"""Rows that copy a part of a plan, and warn whoever changes them without changing that plan.
+"""Rows that copy a part of a plan, and refuse any change that would not reach that plan.
 
-Code that only brings the copies up to date uses a plain ``QuerySet(model)``, which does not warn.
+Code that only brings the copies up to date uses a plain ``QuerySet(model)``.
 """
 
-import inspect
-import traceback
-import warnings
-from typing import Any, ClassVar, Self, TypeVar
+from typing import Any, ClassVar, NoReturn, Self, TypeVar
 
+from django.core.exceptions import ValidationError
 from django.db import models
 
 Row = TypeVar("Row", bound=models.Model, covariant=True)
 
-LIBRARY_MODULES = ("django.", "planner.models.", "contextlib")
 
-
-def warn_of_unchanged_plan(operation: str) -> None:
-    """Issue a warning at the line of the script that started the operation."""
-    level = 1
-    for frame, _ in traceback.walk_stack(inspect.currentframe()):
-        if not frame.f_globals.get("__name__", "").startswith(LIBRARY_MODULES):
-            break
-        level += 1
-    warnings.warn(
-        f"{operation} changes only a copy in the database, and not the plan. Use save() to edit "
-        "an existing node, NIC, HBA or storage row, and the REST API for anything else.",
-        RuntimeWarning,
-        stacklevel=level,
+def refuse_to_change_copy(operation: str) -> NoReturn:
+    raise ValidationError(
+        f"{operation} would change only a copy in the database, and not the plan. Use save() to "
+        "edit an existing node, NIC, HBA or storage row, and the REST API for anything else.",
+        code="read_only",
     )
 
 
 class CopiedRowQuerySet(models.QuerySet[Row]):
-    def update(self, **values: Any) -> int:
-        warn_of_unchanged_plan("Updating rows")
-        return super().update(**values)
+    def update(self, **values: Any) -> NoReturn:
+        refuse_to_change_copy("Updating rows")
 
-    def bulk_create(self, *args: Any, **options: Any) -> list[Row]:
-        warn_of_unchanged_plan("Adding rows")
-        return super().bulk_create(*args, **options)
+    def bulk_update(self, *args: Any, **options: Any) -> NoReturn:
+        refuse_to_change_copy("Updating rows")
 
-    def delete(self) -> tuple[int, dict[str, int]]:
-        warn_of_unchanged_plan("Deleting rows")
-        return super().delete()
+    def bulk_create(self, *args: Any, **options: Any) -> NoReturn:
+        refuse_to_change_copy("Adding rows")
+
+    def delete(self) -> NoReturn:
+        refuse_to_change_copy("Deleting rows")
 
     delete.queryset_only = True  # type: ignore[attr-defined]  # as in Django, not on the manager
 
@@ -54,9 +43,7 @@ class CopiedRow(models.Model):
         base_manager_name = "objects"  # for ``node.nics.add()``
 
     def save(self, **options: Any) -> None:
-        warn_of_unchanged_plan("Adding a row" if self._state.adding else "Saving this row")
-        super().save(**options)
+        refuse_to_change_copy("Adding a row" if self._state.adding else "Saving this row")
 
-    def delete(self, *args: Any, **options: Any) -> tuple[int, dict[str, int]]:
-        warn_of_unchanged_plan("Deleting a row")
-        return super().delete(*args, **options)
+    def delete(self, *args: Any, **options: Any) -> NoReturn:
+        refuse_to_change_copy("Deleting a row")

@@ -4,7 +4,6 @@ Models must not import services, so ``PlannerConfig`` connects the signals below
 ``services.plans.hardware_saving``.
 """
 
-import warnings
 from collections.abc import Collection, Iterable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
@@ -14,7 +13,7 @@ from django.db import DEFAULT_DB_ALIAS
 from django.db.models.signals import post_save, pre_save
 from django.dispatch import Signal
 
-from planner.models.copied_rows import CopiedRow
+from planner.models.copied_rows import CopiedRow, refuse_to_change_copy
 from planner.models.plans import Plan
 from planner.models.users import User
 
@@ -48,15 +47,14 @@ class EditableRow(CopiedRow):
 
         ``by`` is the author, by default the project's owner. Raise ``ValidationError`` for an
         invalid value or a read-only field or plan, ``PermissionDenied`` if the author may not edit
-        the plan, and ``DoesNotExist`` if the row is gone. A new row does not change the plan.
+        the plan, and ``DoesNotExist`` if the row is gone. A new row cannot be saved.
         """
         if self._is_new() or options.get("force_insert"):
-            super().save(update_fields=update_fields, **options)
-            return
+            refuse_to_change_copy("Adding a row")
         for name, value in options.items():
             is_usual_database = name == "using" and value in (None, DEFAULT_DB_ALIAS)
             if not is_usual_database and name not in ("force_insert", "force_update"):
-                warnings.warn(f"save() ignores {name}={value!r}.", RuntimeWarning, stacklevel=2)
+                raise TypeError(f"save() does not support {name}={value!r}.")
         requested = None if update_fields is None else frozenset(update_fields)
         if requested is not None:
             self._check_field_names(requested)
