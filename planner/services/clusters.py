@@ -11,6 +11,7 @@ from planner.models import Plan as PlanRow, User
 from planner.services.import_vms import finish_import, imported_vms
 from planner.services.move_overview import move_overview
 from planner.services.moves import copy_move
+from planner.services.offers.schedule import saved_offer
 from planner.services.plans.saving import create_plan
 from planner.vmware.clusters import plan_of_cluster, split_export
 from planner.vmware.move_settings import ClusterSplit
@@ -26,7 +27,8 @@ def create_clusters(*, row: PlanRow, plan: Plan, by: User) -> list[PlanRow]:
     plan gets the imported VM inventory and the migration data for its own VMs. The original plan is
     not changed.
     """
-    overview, stored = move_overview(row, plan)
+    offer = saved_offer(row)
+    overview, stored = move_overview(row, plan, comparison=offer.comparison if offer else None)
     parts = overview.parts
     exports = split_export(
         stored.inventory, parts, overview.existing.counted, overview.split, stored.settings.pools

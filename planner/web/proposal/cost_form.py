@@ -1,7 +1,8 @@
 """The form for the assumptions and prices of the cost comparison."""
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
+from typing import Any
 
 from django import forms
 from django.http import QueryDict
@@ -10,6 +11,7 @@ from django.utils import timezone
 from planner.core.formatting import date, pluralize
 from planner.core.money import currency_in, read_cents
 from planner.core.quantities import RENEWAL_MONTHS
+from planner.offers.schema import ComparedPrice, Comparison
 from planner.sizing.prices import MIN_ORDER_PAGE, Price
 from planner.vm_moves.choices import choices_of
 from planner.vmware.costs import (
@@ -24,7 +26,7 @@ from planner.vmware.costs import (
     cores_billed,
 )
 from planner.vmware.move_overview import MoveOverview
-from planner.vmware.move_settings import MoveSettings
+from planner.vmware.saved_comparison import comparison_in
 from planner.web.forms.fields import ParsedField, amount_field, integer_field, show_number
 
 ASSUMPTIONS = (
@@ -82,6 +84,32 @@ class CostForm(forms.Form):
         self._add_power_fields()
         for key in self.items:
             self._add_price_fields(key)
+        self.saved_texts = {
+            name: _text(self[name].initial, field) for name, field in self.fields.items()
+        }
+        self.conflicts = self._merge_saved_values(data) if data is not None else []
+
+    def _merge_saved_values(self, data: QueryDict) -> list[str]:
+        """Take what a colleague has saved meanwhile, and return the fields that both changed."""
+        merged = self.data = data.copy()
+        conflicts = []
+        for name, saved in self.saved_texts.items():
+            seen = data.get(f"seen-{name}", saved)
+            typed = _text(self[name].data, self.fields[name])
+            if typed == seen and seen != saved:
+                merged[name] = saved
+            elif len({typed, seen, saved}) == 3:
+                conflicts.append(name)
+        return conflicts
+
+    def clean(self) -> None:
+        for name in self.conflicts:
+            saved = self.saved_texts[name]
+            if name in self.cleaned_data and self.cleaned_data[name] != self.fields[name].clean(
+                saved
+            ):
+                change = f"changed this to {saved}" if saved else "cleared this"
+                self.add_error(name, f"Someone else has {change}. Save again to replace it.")
 
     def _add_subscription_fields(self, overview: MoveOverview) -> None:
         settings, facts = self.costs.settings, self.costs.facts
@@ -209,49 +237,37 @@ class CostForm(forms.Form):
             return (f"{status}. {advice}" if status else advice), True
         return status, False
 
-    def settings(self, current: MoveSettings) -> MoveSettings:
-        """Return the ``current`` migration settings with the entered cost values applied.
-
-        These are the assumptions, the prices and the lines excluded from the cost comparison. Call
-        ``is_valid()`` first.
-        """
-        assumptions = {name: self.cleaned_data[name] for name in ASSUMPTIONS}
-        costs = replace(
-            current.costs,
-            prices=self._entered_prices(current.costs.prices),
-            left_out=self._excluded_lines(current.costs.left_out),
-            **assumptions,
+    def comparison(self) -> Comparison:
+        """Return the assumptions, prices and excluded lines. Call ``is_valid()`` first."""
+        saved = comparison_in(self.costs.settings)
+        return Comparison(
+            prices=self._entered_prices(saved.prices),
+            left_out=self._excluded_lines(saved.left_out),
+            **{name: self.cleaned_data[name] for name in ASSUMPTIONS},
         )
-        return replace(current, costs=costs)
 
-    def _entered_prices(self, old_prices: Mapping[str, Price]) -> dict[str, Price]:
+    def _entered_prices(self, old_prices: Mapping[Any, ComparedPrice]) -> dict[Any, ComparedPrice]:
         """Return the prices to store. An unchanged one is kept, and a cleared one is removed."""
         prices = dict(old_prices)
         currency = self.costs.settings.currency
         for key in self.items:
             amount = self.cleaned_data[key]
-            source = self.cleaned_data[f"{key}_source"]
+            source = self.cleaned_data[f"{key}_source"] or None
             old_price = prices.pop(key, None)
             if old_price and amount == self._shown_amount(old_price) and source == old_price.source:
                 prices[key] = old_price
             elif amount is not None:
-                prices[key] = Price(
-                    item=ITEMS[key].title,
-                    amount=amount,
-                    currency=currency,
-                    unit=ITEMS[key].unit,
-                    date=timezone.localdate().isoformat(),
-                    source=source,
-                    kind="quote",
-                    confirmed=True,
+                today = timezone.localdate().isoformat()
+                prices[key] = ComparedPrice(
+                    amount=amount, currency=currency, priced_on=today, source=source
                 )
         return prices
 
-    def _shown_amount(self, price: Price) -> float | None:
+    def _shown_amount(self, price: Price | ComparedPrice) -> float | None:
         """Return the amount for a price's field, which stays empty for another currency."""
         return price.amount if price.currency == self.costs.settings.currency else None
 
-    def _excluded_lines(self, old_keys: Iterable[str]) -> tuple[str, ...]:
+    def _excluded_lines(self, old_keys: Iterable[str]) -> tuple[Any, ...]:
         """Apply a click on Exclude, which posts "leave-out", or Include, which posts "compare"."""
         excluded_keys = {*old_keys, *self.data.get("leave-out", "").split()}
         included_key = self.data.get("compare")
@@ -266,3 +282,9 @@ class ShownPrice:
     source: forms.BoundField
     state: str
     is_open: bool
+
+
+def _text(value: object, field: forms.Field) -> str:
+    """Return a field's value as a browser posts it."""
+    shown = field.prepare_value(value)
+    return "" if shown is None or shown is False else str(shown).strip()

@@ -31,6 +31,7 @@ from planner.services.offers.storing import current_offer, read_offer
 from planner.sizing.restarts import with_servers
 from planner.vmware.costs import ITEMS, LINES, RunningCosts, of_years
 from planner.vmware.move_overview import MoveOverview
+from planner.vmware.saved_comparison import with_comparison
 from planner.vmware.team_prices import prices_from_settings
 from planner.web.http import PageRequest
 from planner.web.proposal.access import OpenedProposal
@@ -194,14 +195,13 @@ def cost_input(request: PageRequest) -> QueryDict | None:
 
     The data is either from this request or recovered after the session expired.
     """
-    form_data = request.POST if request.method == "POST" else take_input(request)
-    return form_data if form_data and "renewal" in form_data else None
+    return request.POST if request.method == "POST" else take_input(request)
 
 
-def has_cost_source(row: PlanRow) -> bool:
+def has_cost_source(row: PlanRow, offer: Offer | None) -> bool:
     """Return whether the user has imported a VMware export or entered a price for VMware."""
     move = stored_move(row)
-    entered = move.settings.costs
+    entered = with_comparison(move.settings.costs, offer.comparison if offer else None)
     has_export = move.read_at and is_from_vmware(row.document, move)
     return bool(has_export or entered.vmware_cores or entered.prices.keys() & ITEMS.keys())
 
