@@ -32,11 +32,11 @@ Design = Annotated[
     ),
 ]
 AllOptions = Annotated[
-    bool,
+    bool | None,
     Query(
         description=(
             "Whether changes to the title or workload also apply to the project's other open "
-            "options."
+            "options. The default is `true`."
         )
     ),
 ]

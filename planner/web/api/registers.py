@@ -85,7 +85,7 @@ def import_registers(
             description="Import the workbook even if it is for another project, cluster or client."
         ),
     ] = False,
-    all_options: AllOptions = True,
+    all_options: AllOptions = None,
 ) -> ImportedRegisters:
     """Import a completed build workbook, or preview the changes that the import would make."""
     opened = open_plan(request, code, Action.EDIT)
@@ -109,7 +109,7 @@ def import_registers(
                 version=row.version,
                 by=user_of(request),
                 summary=summary,
-                all_options=all_options,
+                all_options=all_options is not False,
             )
         except StaleSaveError as error:
             raise HttpError(409, str(error)) from None
