@@ -1,7 +1,7 @@
 """Records the orders that versions up to 1.9.0 derived from replies, marks and timestamps."""
 
 import datetime
-from operator import itemgetter
+from operator import attrgetter, itemgetter
 
 from django.db import migrations
 from django.db.models import Count, Max
@@ -47,10 +47,17 @@ def accepted_versions(apps, project, plans):
     releases = list(releases.defer("pdf", "frozen", "document").order_by("issued_at"))
     options = [plan for plan in plans if not plan.is_today]
     proposed_at = next((release.issued_at for release in releases if release.offer_id), None)
+    changes = project.first_plan.revisions.filter(starts_client=True)
+    client_changes = [
+        *changes.values_list("made_at", flat=True),
+        project.first_plan.client_since_at,
+    ]
     for release in releases:
-        until = release.superseded_at
-        if proposed_at and not release.offer_id:  # The client decides on the proposal instead.
-            until = min(until or proposed_at, proposed_at)
+        ends = [release.superseded_at]
+        ends += [time for time in client_changes if time and time > release.issued_at]
+        if not release.offer_id:  # The client decides on the proposal instead.
+            ends.append(proposed_at)
+        until = min(filter(None, ends), default=None)
         fields = acceptance_of(apps, project, release, until)
         if fields is None:
             continue
@@ -69,6 +76,12 @@ def accepted_versions(apps, project, plans):
         ended_at = release.withdrawn_at
         if project.first_plan.is_today and option is None and (key or not release.offer_id):
             ended_at = ended_at or assessment_ended_at(release, releases, options)
+        if not (release.offer_id or ended_at):  # A build plan is accepted one version at a time.
+            later = (other for other in releases if other.issued_at > release.issued_at)
+            times = (
+                other.issued_at for other in later if other.status in ("approval", "discussion")
+            )
+            ended_at = next(times, None)
         yield {**fields, "release": release, "option": option, "ended_at": ended_at}
 
 
@@ -76,6 +89,9 @@ def marked_option(apps, project, plans):
     """Return the option that was marked. Earlier versions stored none, so the work decides."""
     options = [plan for plan in plans if not (plan.is_today or plan.cluster)]
     options = [plan for plan in options if plan.deleted_at in (None, project.first_plan.deleted_at)]
+    completed = [plan for plan in options if plan.completed_in]
+    if completed and project.chosen:  # Completing a change did not update the mark.
+        return max(completed, key=attrgetter("completed_in"))
     if project.chosen or not options:
         return project.chosen
     if project.accepted or len(options) == 1:

@@ -6,12 +6,15 @@ import pytest
 from django.core.management import call_command
 from django.utils import timezone
 
+from planner.core.paths import with_value
 from planner.models import Order, Project
+from planner.services.clients.client_choice import ClientChange
 from planner.services.proposal_links import versions_of
-from tests.orders.deal import Deal, assessment, two_options
+from tests.orders.deal import Deal, assessment, change, two_options
 from tests.support.jobs import complete_steps
 from tests.support.migrating import migrate
-from tests.support.projects import current_status
+from tests.support.projects import current_status, save
+from tests.support.stages import submit
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
@@ -37,6 +40,10 @@ def without_orders(edit):
         call_command("migrate", verbosity=0)
 
 
+def for_other_client(plan):
+    return with_value(plan, "client/name", "Northwind")
+
+
 def outcome(deal):
     first = deal.first
     ordered, chosen = versions_of(first).ordered, first.project.chosen
@@ -59,6 +66,8 @@ def test_upgrade_records_each_kind_of_order(team, alice, monkeypatch, settings):
     ]
     deals = {name: Deal(two_options(team, alice, nodes=(2, 3)), alice) for name in names}
     deals["assessed"] = Deal(assessment(team, alice), alice)
+    deals["completed"] = Deal(change(team, alice), alice)
+    deals["handed on"] = Deal(two_options(team, alice, nodes=(2, 3)), alice).price().publish()
     for name in ("declined", "withdrawn", "ended", "unnamed", "overruled", "revived", "assessed"):
         deals[name].price().publish()
     ids = {name: deal.first.project_id for name, deal in deals.items()}
@@ -74,8 +83,12 @@ def test_upgrade_records_each_kind_of_order(team, alice, monkeypatch, settings):
     deals["assessed"].post("plan-option-add")
     complete_steps(deals["unmarked"].option("B"), alice, slice(1))
     deals["revived"].decline(1)
+    deals["completed"].go_live("B")
+    save(deals["handed on"].first, alice, for_other_client, client_change=ClientChange.DIFFERENT)
+    deals["handed on"].price().publish().sign(1, "B")
     items = list(Order.objects.filter(optional_items__0__isnull=False).values("optional_items"))
     now, option_a = timezone.now(), deals["overruled"].option("A")
+    first_mark = deals["completed"].option("A")
     closed_at = deals["revived"].version(1).issued_at + timedelta(microseconds=1)
 
     def as_in_version_1_9(projects):
@@ -83,6 +96,7 @@ def test_upgrade_records_each_kind_of_order(team, alice, monkeypatch, settings):
         projects.filter(pk__in=[ids["unmarked"], ids["tied"]]).update(ordered_at=now)
         projects.filter(pk=ids["overruled"]).update(ordered_at=now, chosen=option_a.pk)
         projects.filter(pk=ids["revived"]).update(closed_at=closed_at)
+        projects.filter(pk=ids["completed"]).update(chosen=first_mark.pk)
 
     without_orders(as_in_version_1_9)
 
@@ -96,7 +110,10 @@ def test_upgrade_records_each_kind_of_order(team, alice, monkeypatch, settings):
         "overruled": ("accepted", 1, "B"),
         "revived": ("sent", None, None),
         "assessed": ("draft", None, None),
+        "completed": ("operation", None, "B"),
+        "handed on": ("accepted", 1, "B"),
     }
+    assert Order.objects.filter(project=ids["handed on"]).count() == 1
     restored = Order.objects.filter(project__in=[ids["declined"], ids["withdrawn"]])
     assert list(restored.values("optional_items")) == items
     assert Order.objects.exclude(ended_at=None).count() == 2
@@ -104,5 +121,6 @@ def test_upgrade_records_each_kind_of_order(team, alice, monkeypatch, settings):
 
     unnamed = deals["unnamed"]
     assert current_status(unnamed.first).lacks_option
-    unnamed.post("plan-stage", stage="accepted", option="B")
+    unnamed.price(day_rate=1100).publish().decline(2)
+    submit(unnamed.page("plan"), "Option B")
     assert (outcome(unnamed), unnamed.first.project.accepted_at) == (("accepted", 1, "B"), now)

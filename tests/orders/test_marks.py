@@ -179,3 +179,20 @@ def test_history_keeps_its_stages_in_another_team(deal, team, alice):
     history = deal.text("plan-history", "B")
     assert "Marked the plan as in operation" in history
     assert "gus@example.org" not in history
+
+
+def test_redoing_a_finished_change_keeps_its_day(upgrade):
+    day = timezone.localdate() - 9 * DAY
+    upgrade.go_live("A", day)
+    upgrade.undo("operation", "A")
+
+    upgrade.post("plan-undo", version=upgrade.first.version)
+
+    assert current_status(upgrade.first).in_operation_on == day
+
+
+def test_api_creates_no_first_proposal_for_a_cluster_in_operation(deal):
+    deal.go_live("B")
+
+    assert deal.person.call("POST", f"plans/{deal.code}/offer/").status_code == 409
+    assert current_status(deal.first).stage == "operation"

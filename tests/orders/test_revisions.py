@@ -13,7 +13,7 @@ from tests.orders.deal import UPS, design, whole
 from tests.support.jobs import client_link, editing_guest, open_link, open_page
 from tests.support.pages import form_data
 from tests.support.projects import save
-from tests.support.stages import publish_plan
+from tests.support.stages import publish_plan, submit
 
 
 @pytest.fixture
@@ -211,3 +211,39 @@ def test_guest_learns_only_that_another_option_was_chosen(ordered):
 
     assert "Another option was chosen" in text
     assert "accepted" not in text.lower()
+
+
+def test_undo_from_a_stale_page_spares_the_earlier_order(deal):
+    deal.price().publish().sign(1, "A")
+    deal.price(day_rate=1100).publish().sign(2, "A")
+    page = deal.page("plan", "A")
+
+    submit(page, "Undo “Accepted”")
+    submit(page, "Undo “Accepted”")
+
+    assert deal.options()["A"]["price_cents"] == deal.total(1, "A")
+
+
+def test_send_notices_that_a_mark_and_its_undo_change_the_options(deal):
+    def is_outdated():
+        return bool(deal.page("plan-proposal-send", "B").response.context["differences"])
+
+    deal.price().publish().accept(1, "B")
+    deal.price(day_rate=1100).publish()
+    assert not is_outdated()
+    deal.mark_ordered("B")
+    assert is_outdated()
+    deal.publish()
+    assert not is_outdated()
+    deal.undo("ordered", "B")
+    assert is_outdated()
+
+
+def test_acceptance_of_a_build_plan_ends_with_its_next_version(deal):
+    publish_plan(deal.first, deal.user, "approval")
+    deal.post("plan-stage", stage="accepted", option="B")
+    assert deal.option("A").is_closed
+
+    publish_plan(deal.first, deal.user, "approval")
+
+    assert (deal.first.project.chosen, deal.first.project.accepted) == (None, None)
