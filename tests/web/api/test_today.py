@@ -79,24 +79,22 @@ def test_rename_in_option_is_recorded(ask, alice, project, document):
     assert snapshot(project[1]).nodes[1].former_name == "HD-HV2"
 
 
-@pytest.mark.parametrize(("options", "status"), [((), 200), ((start_change,), 422)])
-def test_recommendation_is_saved_in_place_until_there_are_options(
-    ask, alice, team, options, status
-):
+@pytest.mark.parametrize("options", [(), (start_change,)])
+def test_recommendation_is_not_saved_to_today(ask, alice, team, options):
     today, *_ = a_running_project(team, alice, *options)
     url = f"plans/{today.code}/"
     improved = ask(alice, "GET", f"{url}recommendation/").json()["plan"]
 
-    assert ask(alice, "PUT", url, improved, **FIRST).status_code == status
-    assert reloaded(today).is_today == bool(options)
-    assert ordered(reloaded(today).document)["Network adapter"] == (0 if options else 2)
+    assert ask(alice, "PUT", url, improved, **FIRST).status_code == 422
+    assert reloaded(today).is_today
+    assert ordered(reloaded(today).document)["Network adapter"] == 0
 
 
 @pytest.mark.parametrize("in_browser", [True, False])
 def test_proposal_contains_the_option_that_it_was_created_from(ask, web, alice, team, in_browser):
     *_, last = a_running_project(team, alice, *[start_change] * 4)
     if in_browser:
-        web.post(f"/plans/{last.code}/proposal/")
+        web.post(f"/plans/{last.code}/proposal/new/")
     else:
         ask(alice, "POST", f"plans/{last.code}/offer/")
 
