@@ -52,7 +52,7 @@ PLANS = RECORDED["plans"]
 @pytest.fixture
 def rows(db):
     """Load and upgrade the recorded plans, and return them by title and option."""
-    for record in serializers.deserialize("json", RECORDED["rows"]):
+    for record in serializers.deserialize("json", RECORDED["rows"], ignorenonexistent=True):
         record.save()
     with connection.cursor() as cursor:
         for statement in connection.ops.sequence_reset_sql(no_style(), apps.get_models()):

@@ -38,7 +38,6 @@ def stored_data(team, member, guest):
             )
             for row in PlanRow.objects.filter(team=team)
         },
-        "options": dict(PlanRow.objects.filter(team=team).values_list("pk", "option_of")),
         "shared": set(PlanRow.objects.visible_to(guest)),
         "recycle bin": set(PlanRow.objects.in_bin(member, Action.READ)),
         "releases": list(Release.objects.values()),

@@ -135,15 +135,15 @@ def test_event_text_blanked_without_recorded_erasure_is_detected(events, team, r
     )
 
 
-def test_verify_activity_command_names_first_broken_event(events, team):
+def test_verify_audit_log_command_names_first_broken_event(events, team):
     said = StringIO()
-    call_command("verify_activity", stdout=said)
+    call_command("verify_audit_log", stdout=said)
     assert f"Team {team.pk} (Platform): 5 events, latest hash " in said.getvalue()
 
     events.filter(number=3).update(words="did nothing")
     said = StringIO()
     with pytest.raises(SystemExit) as ended:
-        call_command("verify_activity", stdout=said)
+        call_command("verify_audit_log", stdout=said)
 
     assert ended.value.code == 1
     assert f"Team {team.pk} (Platform): event 3 no longer matches the text" in said.getvalue()
@@ -232,4 +232,4 @@ def test_audit_events_expose_revisions_that_were_altered_and_given_new_hashes(sa
 
     assert first_broken_revision(saved) is not None
     with pytest.raises(SystemExit):
-        call_command("verify_activity", stdout=StringIO())
+        call_command("verify_audit_log", stdout=StringIO())

@@ -30,8 +30,8 @@ def test_revision_comparison_lists_changed_sections_and_findings(
 
     assert list(lines_by_section(found.lines)) == ["Nodes", "Virtual machines"]
     assert list(lines_by_section(back.lines)) == ["Project", "Nodes", "Virtual machines"]
-    assert "nodes.too-few-nodes" in {each.rule.id for each in found.finding_changes.came}
-    assert found.finding_changes.came == back.finding_changes.went
+    assert "nodes.too-few-nodes" in {each.rule.id for each in found.finding_changes.new}
+    assert found.finding_changes.new == back.finding_changes.resolved
     assert compare_revisions(row, 2, 2).lines == ()
     with pytest.raises(Revision.DoesNotExist):
         compare_revisions(row, 2, 4)

@@ -110,12 +110,12 @@ def test_stale_instance_overwrites_no_other_field_and_follows_renames(row, alice
     assert stale.driver == "2.0"
 
 
-def test_saving_a_stale_plan_keeps_the_new_revision(row, bob):
+def test_saving_a_stale_plan_keeps_the_new_revision(row):
     assign(Nic.objects.first(), driver="2.0").save()
 
-    assign(row, owner=bob).save()
+    assign(row, letter="B").save()
 
-    assert (first_nic(row).driver, reloaded(row).version, reloaded(row).owner) == ("2.0", 2, bob)
+    assert (first_nic(row).driver, reloaded(row).version, reloaded(row).letter) == ("2.0", 2, "B")
 
 
 def test_removed_hardware_is_not_saved_again(row, alice):

@@ -111,7 +111,7 @@ def test_client_archive_lists_offer_once_under_first_plan(rows, team):
     archive = ZipFile(BytesIO(b"".join(client_archive(team, client_named("Contoso"), day=""))))
 
     (name,) = (each for each in archive.namelist() if each.endswith("/offer.json"))
-    assert [each["plan_id"] for each in json.loads(archive.read(name))] == [rows["A"].pk]
+    assert [each["project_id"] for each in json.loads(archive.read(name))] == [rows["A"].project_id]
 
 
 def test_option_gets_own_proposal_while_first_plan_is_in_recycle_bin(rows, alice):

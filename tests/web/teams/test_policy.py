@@ -100,12 +100,12 @@ def test_editor_can_read_but_not_change_team_policy(sign_in, alice, bob, team):
     assert answer.status_code == 404
 
 
-def test_judge_plans_command_rechecks_plans_last_checked_with_older_rule_pack(row, capsys):
+def test_recheck_plans_command_rechecks_plans_last_checked_with_older_rule_pack(row, capsys):
     PlanRow.objects.update(
         rule_pack="2020-01-01-0000000000", verdict="unsupported", verdict_rules=["a.b"]
     )
 
-    call_command("judge_plans")
+    call_command("recheck_plans")
 
     row.refresh_from_db()
     assert row.verdict == "supported"
