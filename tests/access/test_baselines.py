@@ -8,6 +8,7 @@ from functools import cache
 
 import pytest
 from django.urls import reverse
+from django.utils import timezone
 
 from planner import plan_json
 from planner.core.baseline import start_change
@@ -128,8 +129,8 @@ def test_guest_of_option_can_neither_change_nor_fetch_today(project, alice, mall
     update = reverse("plan-today-update", args=[option.code])
     assert client.get(update).url == option.get_absolute_url()
     client.post(update, {"version": 3, "seen": 2})
-    complete = reverse("plan-today-complete", args=[option.code])
-    assert client.post(complete, {"version": 3}).status_code == 404
+    signed = {"version": 3, "day": timezone.localdate(), "confirmed": "yes"}
+    assert client.post(reverse("plan-handover", args=[option.code]), signed).status_code == 404
     assert (reloaded(today).version, reloaded(option).version) == (2, 3)
 
 

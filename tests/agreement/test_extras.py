@@ -169,7 +169,7 @@ def test_later_change_inherits_backup_and_replicas_and_buys_neither(web, team, a
     built = Job(stored(whole_request(kind), team, alice), alice).price(*NEEDS[kind]).accept()
     row = built.go_live()
 
-    sent = {"choices": "yes", "version": row.version, **wish}
+    sent = {"version": row.version, **wish}
     option = Page(web, web.post(reverse("plan-change", args=[row.code]), sent, follow=True)).row
 
     job, plan = Job(option, alice), option.document

@@ -24,10 +24,6 @@ pytestmark = [
     pytest.mark.parametrize("page", ["script"], indirect=True),
 ]
 STEP = "wizard/addresses/"
-USE_FIELDS_OF_1_5_0 = """form => {
-  form.querySelectorAll("select, .closed-period").forEach((each) => each.remove());
-  form.insertAdjacentHTML("afterbegin", "<textarea name=closed></textarea><input name=holidays>");
-}"""
 
 
 @pytest.fixture
@@ -96,22 +92,17 @@ def test_invalid_answer_keeps_the_step_open(page, row, alice):
     assert now(row) == before
 
 
-def test_dates_survive_a_former_form_and_a_reversed_period(page, team, alice):
+def test_dates_survive_a_reversed_period(page, team, alice):
     row = create_plan(team=team, plan=one_kept_host(), by=alice)
     before = now(row)
     save = page.get_by_role("button", name="Save")
     errors = page.locator(".error-summary")
     sign_in(page, alice.email, reverse("plan-tasks-window", args=[row.code]))
-    page.locator("#answers").evaluate(USE_FIELDS_OF_1_5_0)
     page.get_by_label("Monday").check()
     page.get_by_label("Starts at").fill("18:00")
     page.get_by_label("Hours").fill("8")
-    page.fill("[name=closed]", "Audit: 25 to 27 April 2033")
-    page.fill("[name=holidays]", "de-by")
-    press(page, save)
-
-    expect(errors).to_contain_text("Closed dates:")
-    expect(page.get_by_text("Audit: 25 to 27 April 2033")).to_be_visible()
+    page.select_option("[name=holidays]", "DE")
+    page.select_option("[name=holiday_region]", "DE-BY")
     period = page.get_by_role("group", name="Closed period 1")
     last_day = period.get_by_label("To (optional)")
     period.get_by_label("From").fill("2033-04-25")

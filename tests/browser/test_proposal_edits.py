@@ -102,7 +102,7 @@ def test_edits_made_by_keyboard_reach_every_format(page, editor, row, alice):
 
 def test_selecting_a_passage_keeps_unsaved_input(scripted, row, alice):
     page = scripted
-    sign_in(page, alice.email, f"/plans/{row.code}/proposal/cover/")
+    sign_in(page, alice.email, f"/plans/{row.code}/proposal/text/#id_reference")
     page.fill("#id_reference", "Q-77")
     find_passage(page, "Q-77").wait_for()
 
@@ -119,7 +119,7 @@ def test_selecting_a_passage_keeps_unsaved_input(scripted, row, alice):
 
 @pytest.mark.parametrize("page", ["no script"], indirect=True)
 def test_selecting_a_passage_keeps_unsaved_input_without_javascript(page, row, alice):
-    sign_in(page, alice.email, f"/plans/{row.code}/proposal/cover/")
+    sign_in(page, alice.email, f"/plans/{row.code}/proposal/text/#id_reference")
     page.fill("#id_reference", "Q-77")
 
     with page.context.expect_page() as opened:

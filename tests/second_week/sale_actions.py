@@ -31,7 +31,7 @@ def create_proposal(week, person):
 
 
 def enter_start(week, person):
-    form = person.open(week.url("plan-proposal-edit-schedule")).get_element_by_id("answers")
+    form = person.open(week.url("plan-proposal-edit-dates")).get_element_by_id("answers")
     yield
     day = week.choose_day(MONDAY)
     is_new = str(day) != form.fields["start_on"]

@@ -18,7 +18,7 @@ from tests.web.plan.test_returning_client import hardware
 from tests.web.wizard.pages import open_step, visit
 
 ORDER = "plan-documents-order"
-OWN_DESIGN = {"choices": "yes", "planned": "other"}  # none of the suggested changes
+OWN_DESIGN = {"planned": "other"}  # none of the suggested changes
 
 
 def import_quote(week, person):
@@ -56,7 +56,7 @@ def _prices(week):
 
 
 def enter_delivery(week, person):
-    route, form_id = week.choose([(ORDER, "delivery"), ("plan-proposal-edit-schedule", "answers")])
+    route, form_id = week.choose([(ORDER, "delivery"), ("plan-proposal-edit-dates", "answers")])
     seen = week.board
     form = person.open(week.url(route)).get_element_by_id(form_id, None)
     if form is None or "delivery_on" not in form.fields:

@@ -166,15 +166,6 @@ def test_leaving_a_table_or_an_item_saves_it_and_stays_on_this_site(
     assert now(row).networks[0].vlan == 77
 
 
-def test_former_form_still_saves_the_blocks_that_have_their_own_tab(web, row):
-    url = reverse("plan-cluster", args=[row.code])
-    data = form_data(web.get(url)) | form_data(web.get(f"{url}windows/"))
-
-    web.post(url, data | {"host-time_source": "ntp.example.com", "cluster-name": "DEPOT"})
-
-    assert (now(row).host.time_source, now(row).cluster.name) == ("ntp.example.com", "DEPOT")
-
-
 def test_detail_lists_no_questions_of_another_step(web, row):
     backup = open_path(web, row, "cluster/operation/")
     live_migration = open_path(web, row, "cluster/live-migration/")

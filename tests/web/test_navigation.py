@@ -137,7 +137,7 @@ def tab_titles(page):
     [
         ("history/", "comments/", "duplicate/"),
         ("requirements/", "requirements/recovery/", "cluster/operation/"),
-        ("proposal/prices/", "proposal/terms/", "proposal/costs/"),
+        ("proposal/prices/", "proposal/text/", "proposal/costs/"),
     ],
 )
 def test_tabs_are_the_same_on_every_page_of_a_section(web, decided, paths):

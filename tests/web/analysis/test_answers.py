@@ -120,7 +120,7 @@ def test_volume_keeps_its_unit_in_a_later_change(web, team, alice):
 
     built = job_at("operation", team, alice)
     choices = open_page(web, "plan-change", built)
-    answer = {"choices": "yes", "planned": "other"}
+    answer = {"planned": "other"}
     option = Page(web, web.post(choices.path, answer, follow=True)).row
 
     assert drawn_sizes(option) == drawn_sizes(built) != []

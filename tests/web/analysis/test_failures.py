@@ -223,31 +223,10 @@ def test_selection_is_limited_to_16_components_with_message(show):
     assert "You can select up to 16 components." in page.text
 
 
-@pytest.mark.parametrize(
-    "query", ["lose=,&lose=%00", "past=n0.n99.x-y&then=l7", "past=..--..&then="]
-)
-def test_malformed_query_selects_nothing_and_shows_no_error(show, query):
-    selection = show(two_sites(), query).context["selection"]
+def test_malformed_query_selects_nothing_and_shows_no_error(show):
+    selection = show(two_sites(), "lose=,&lose=%00").context["selection"]
 
     assert (selection.parts, selection.error) == ((), "")
-
-
-@pytest.mark.parametrize(
-    ("query", "expected", "how"),
-    [
-        ("past=n1.n2&then=n3", ["node:HV1", "node:HV2", "node:HV3"], "in-order"),
-        ("past=n1.n2.n1", ["node:HV2"], "at-once"),
-        ("then=n1&then=w&then=l1", ["node:HV1", "witness", "link:A \u2013 B"], "at-once"),
-        ("node=hv4", ["node:HV4"], "drain"),
-        ("node=", [], "drain"),
-    ],
-)
-def test_quorum_simulator_and_drain_query_parameters_select_components_and_failure_mode(
-    show, query, expected, how
-):
-    page = show(two_sites("cloud"), query)
-
-    assert (selected(page), page.context["selection"].how) == (expected, how)
 
 
 def test_plan_without_nodes_shows_empty_state(show):
@@ -279,7 +258,7 @@ def test_drain_without_selection_reports_result_for_every_node(show):
 def test_drain_result_mentions_live_migration_compression_for_2012_r2_but_not_2012(
     show, version, helps
 ):
-    page = show(cluster(a_vm("WEB", memory_gib=8), version=version), "node=HV01")
+    page = show(cluster(a_vm("WEB", memory_gib=8), version=version), "lose=node:HV01&how=drain")
 
     assert "VMs that write heavily to memory take longer to live migrate." in page.text
     assert ("Compression reduces the duration" in page.text) is helps
@@ -303,14 +282,16 @@ def test_drain_names_vms_that_do_not_fit_on_other_nodes(show):
 
 
 def test_drain_time_is_omitted_when_nic_speed_is_not_set(show):
-    page = show(cluster(a_vm("WEB", count=2, memory_gib=8), speed_gbps=None), "node=HV01")
+    page = show(
+        cluster(a_vm("WEB", count=2, memory_gib=8), speed_gbps=None), "lose=node:HV01&how=drain"
+    )
 
     assert page.context["outcome"]["answer"] == "HV01 can be drained. 1 VM live migrates to HV02."
     assert "This analysis requires values that are not set yet: " in page.text
 
 
 def test_vm_list_of_drained_node_is_paginated(show):
-    page = show(cluster(a_vm("WEB", count=120, memory_gib=0.5)), "node=HV01&page=1")
+    page = show(cluster(a_vm("WEB", count=120, memory_gib=0.5)), "lose=node:HV01&how=drain&page=1")
 
     assert '<a href="?lose=node:HV01&amp;how=drain&amp;page=2">Next</a>' in page.text
     assert "1 to 50 of 60" in page.text

@@ -7,7 +7,6 @@ from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
 from planner.designer.answering import derive
-from planner.designer.quick_start import quick_start
 from planner.designer.reasons import REASONS
 from planner.models import Membership
 from planner.schema import Assumption, Client
@@ -57,35 +56,12 @@ def test_suggestions_are_collapsed_uncounted_and_kept_one_at_a_time(web, row):
     assert page.tree.xpath("//button[@name='confirm']/text()") == ["Keep"] * 4
 
 
-def test_button_from_1_5_0_confirms_a_value_that_is_now_a_question(web, team, alice):
-    row = create_plan(team=team, plan=quick_start({}), by=alice)
-    page = visit(web, reverse("plan-questions", args=[row.code]))
-    assert "design-growth" not in page.tree.xpath("//button[@name='confirm']/@value")
-    assert "How much will the VMs grow?" in page.text
-    url = reverse("plan-questions-assumptions", args=[row.code])
-
-    after = web.post(url, {"confirm": "design-growth", "version": 1}, follow=True)
-
-    assert "Kept these values: Growth." in after.text
-    assert "How much will the VMs grow?" not in after.text
-
-
-@pytest.mark.parametrize(
-    ("button", "still"),
-    [
-        ("order-memory", {"nodes/*/tpm", "directory/mode", "installation"}),
-        ("order", {"directory/mode", "installation"}),
-        ("all", set()),
-    ],
-)
-def test_suggestions_are_kept_singly_or_by_the_group_buttons_from_1_5_0(
-    confirm, row, alice, button, still
-):
+def test_kept_suggestion_counts_as_entered(confirm, row, alice):
     before = row.document
 
-    page = confirm(button)
+    page = confirm("order-memory")
 
-    assert still_assumed(row) == still
+    assert still_assumed(row) == {"nodes/*/tpm", "directory/mode", "installation"}
     assert replace(row.document, assumed=before.assumed) == before
     revision = row.revisions.get(number=2)
     assert revision.author == alice
@@ -108,9 +84,9 @@ def test_confirming_assumptions_keeps_concurrent_changes(confirm, row, bob):
     plan = replace(row.document, title="Renamed", installation="desktop_experience")
     save_plan(row=row, plan=plan, version=1, by=bob)
 
-    confirm("order", version=1)
+    confirm("order-memory", version=1)
 
-    assert still_assumed(row) == {"directory/mode"}
+    assert still_assumed(row) == {"nodes/*/tpm", "directory/mode"}
     assert row.document.title == "Renamed"
 
 
@@ -123,7 +99,7 @@ def test_viewer_sees_assumptions_but_cannot_confirm(sign_in, bob, row):
 
     assert REASONS["nodes/*/memory_gib"].text in page
     assert 'name="confirm"' not in page
-    assert web.post(address, {"confirm": "all", "version": 1}).status_code == 404
+    assert web.post(address, {"confirm": "order-memory", "version": 1}).status_code == 404
     assert len(still_assumed(row)) == 4
 
 

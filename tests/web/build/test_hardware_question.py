@@ -240,12 +240,6 @@ def test_large_hardware_library_lists_models_only_after_search(team, alice, row,
     assert list(found.context["form"].models) == ["Dell Server 42"]
 
 
-def test_legacy_hardware_url_shows_first_hardware_question(row, sign_in, alice):
-    page = sign_in(alice).get(f"/plans/{row.code}/hardware/", follow=True)
-
-    assert page.context["question"].slug == "server"
-
-
 def test_another_model_does_not_inherit_the_certification(team, alice, send):
     node = a_node("N1", model="R740", certification=FOUND)
     row = create_plan(team=team, plan=a_plan(node, windows_server="2022"), by=alice)

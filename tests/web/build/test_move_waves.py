@@ -163,15 +163,6 @@ def test_application_with_unknown_vm_keeps_its_text_until_it_is_corrected(open_p
     assert now(page.row).migration.applications == ()
 
 
-def test_former_settings_form_says_that_nothing_was_saved(open_page):
-    page = open_page(migration())
-
-    response = page.client.post(page.path, {"method": "wac", "most_vms": "3"}, follow=True)
-
-    assert "Nothing was saved" in response.text
-    assert page.row.version == 1
-
-
 def test_finished_wave_is_marked_as_done(open_page):
     page = open_page(migration())
     tick(page.row, "migrate:the pilot")

@@ -6,7 +6,6 @@ import pytest
 from django.urls import reverse
 
 from planner.change_plan import change_plan
-from planner.core.assumptions import assumed_places
 from planner.designer.answering import derive
 from planner.designer.change_request import ChangeRequest
 from planner.designer.questions.answers import default_answers
@@ -64,17 +63,6 @@ def test_pages_and_printed_plan_give_one_count(web, create, job):
     due = set(map(int, re.findall(r"\d+", heading)))
     for name in ("plan", "plan-findings"):
         assert counts_on(web.get(reverse(name, args=[row.code]))) <= due | {COUNTS[job]}
-
-
-def test_former_confirm_all_button_answers_no_question(web, create):
-    row = create("invented")
-    keys = open_keys(row)
-    url = reverse("plan-questions-assumptions", args=[row.code])
-    web.post(url, {"version": row.version, "confirm": "all"})
-    plan = reloaded(row).document
-    assert len(assumed_places(plan)) < len(assumed_places(row.document))
-    assert set(open_keys(row)) == set(keys)
-    assert check(plan, stage="proposal").verdict == "incomplete"
 
 
 def test_incomplete_verdict_leads_from_the_home_page_to_the_missing_answer(web, create):

@@ -4,7 +4,6 @@ from functools import partial
 
 import pytest
 from django.contrib.messages import SUCCESS, WARNING
-from django.urls import reverse
 
 from planner.change_plan import change_plan
 from planner.core.paths import change_part
@@ -12,7 +11,7 @@ from planner.schema import OwnTask
 from planner.services.plans.today import create_project
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_new_cluster import with_new_array
-from tests.support.progress import ProgressPage, open_progress
+from tests.support.progress import open_progress
 from tests.support.projects import reloaded, save
 from tests.web.build.test_lasting_progress import (
     correct_today,
@@ -91,13 +90,3 @@ def test_wave_whose_vms_have_changed_is_not_marked(web, alice, bob, team):
     assert "other VMs" in page.messages(WARNING)
     assert not page.messages(SUCCESS)
     assert not option.step_records.exists()
-
-
-def test_form_of_an_earlier_release_is_shown_again_with_its_selection(web, option):
-    address = reverse("plan-documents-tick", args=[option.code])
-
-    page = ProgressPage(web.post(address, {"done": ["2.1 *", "2.4 HD-HV1", "x"]}, follow=True))
-
-    assert page.done == []
-    assert len(page.tree.xpath("//details[@open]//input[@checked]")) == 2
-    assert page.tick().done == ["2.1", "2.4"]

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.django_db
 def test_windows_version_change_previews_new_findings_without_saving(sign_in, team, alice):
     plan = example("iscsi-2node-2025")
     row = create_plan(team=team, plan=plan, by=alice)
-    web, address = sign_in(alice), reverse("plan-cluster-tab", args=[row.code, "platform"])
+    web, address = sign_in(alice), reverse("plan-cluster-tab", args=[row.code, "windows"])
     data = {**form_data(web.get(address)), "item-windows_server": "2012r2"}
 
     panel = web.post(address, data, headers={"HX-Request": "true"}).text

@@ -80,7 +80,7 @@ def test_server_sizing_uses_currency_and_license_price_of_earlier_proposal(team,
 def test_price_entered_for_server_sizing_appears_in_existing_proposal(team, alice, sign_in):
     row = create_plan(team=team, plan=example("iscsi-6node-2022"), by=alice)
     web, url = sign_in(alice), reverse("plan-proposal", args=[row.code])
-    web.post(url, form_data(web.post(url, follow=True)) | {"currency": "EUR"})
+    web.post(url, form_data(web.post(f"{url}new/", follow=True)) | {"currency": "EUR"})
     server = SMALL | {"name_1": "Dell PowerEdge R660", "memory_1": "512"}
 
     web.post(reverse("plan-servers-choice", args=[row.code]), server)

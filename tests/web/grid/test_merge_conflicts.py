@@ -191,7 +191,7 @@ def test_concurrent_rename_and_field_edit_are_merged(web, row, network, bob):
 
 
 def test_reference_to_concurrently_removed_network_shows_error(web, row, bob):
-    page = tab_url(row.code, "operation")
+    page = tab_url(row.code, "operation/live-migration")
     mine = {**form_data(web.get(page)), "live_migration-networks_0": "SAN"}
     save_plan(row=row, plan=replace(BASE, networks=BASE.networks[:1]), version=1, by=bob)
 

@@ -152,7 +152,7 @@ def test_typing_new_name_for_reference_on_item_page_creates_that_object_and_sele
 
 
 def test_new_network_is_appended_to_live_migration_networks(web, row):
-    address = section(row, "operation")
+    address = section(row, "operation/live-migration")
     data = {**form_data(web.get(address)), "live_migration-networks_0": "LAN"}
 
     web.post(address, {**data, "live_migration-networks-also-networks": "LM", "stay": "1"})

@@ -1,8 +1,6 @@
 """Tests for tabs that save several related lists in one form."""
 
 import pytest
-from lxml import html
-from planner.web.moved_addresses import MERGED_TABS
 
 from planner.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
@@ -45,20 +43,11 @@ def test_removing_a_team_asks_about_the_references_in_the_other_grids(web, row):
     assert now(row) == before
 
 
-def test_form_of_a_former_tab_keeps_the_values_that_it_did_not_have(web, row):
+def test_form_without_a_block_keeps_the_values_of_that_block(web, row):
     url, before = tab_url(row.code, "storage"), now(row).storage
     values = {k: v for k, v in form_data(web.get(url)).items() if not k.startswith("storage-")}
 
-    web.post(f"{url}arrays/", values | {"arrays-0-model": "ME5024"}, follow=True)
+    web.post(url, values | {"arrays-0-model": "ME5024"}, follow=True)
 
     after = now(row).storage
     assert (after.arrays[0].model, after.type, after.mpio) == ("ME5024", before.type, before.mpio)
-
-
-def test_each_former_tab_leads_to_its_unfolded_list(web, row):
-    for old, _, name in MERGED_TABS:
-        moved = web.get(f"/plans/{row.code}/{old}")
-        page = html.fromstring(web.get(moved.url).text)
-
-        assert "open" in page.get_element_by_id(f"list-{name}").attrib
-        assert len(page.xpath("//@id")) == len(set(page.xpath("//@id")))

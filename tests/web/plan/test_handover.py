@@ -190,13 +190,13 @@ def test_viewers_and_guests_cannot_mark_a_cluster(team, alice, bob):
     assert stage_of(row) is PlanStage.BUILT
 
 
-def test_change_or_unbuilt_cluster_goes_into_operation_only_through_sign_off(web, team, alice):
+def test_plan_goes_into_operation_only_through_sign_off(web, team, alice):
     _, change = a_running_project(team, alice, with_node("HD-HV1", memory_gib=768))
 
     for row in (change, job_at("design", team, alice)):
         response = web.post(reverse("plan-stage", args=[row.code]), {"stage": "operation"})
 
-        assert response.url == reverse("plan-handover", args=[row.code])
+        assert response.status_code == 404
         assert current_status(row).stage == "draft"
 
 

@@ -258,7 +258,7 @@ def test_plan_a_change_asks_first_and_then_shows_the_tasks(web, team, alice):
     )
     assert PlanRow.objects.count() == Project.objects.count() == 1
 
-    answer = {"choices": "yes", "version": built.version, "add_nodes": "1"}
+    answer = {"version": built.version, "add_nodes": "1"}
     tasks = Page(web, web.post(choices.path, answer, follow=True))
 
     assert len(tasks.row.document.nodes) == 4
@@ -268,11 +268,11 @@ def test_plan_a_change_asks_first_and_then_shows_the_tasks(web, team, alice):
     assert with_advice.tree.xpath("//*[contains(@class, 'tasks')]//a")
 
 
-@pytest.mark.parametrize("data", [{}, {"choices": "yes", "planned": "other"}])
+@pytest.mark.parametrize("data", [{}, {"planned": "other"}])
 def test_plan_a_change_opens_the_change_that_exists(web, team, alice, data):
     built = job_at("operation", team, alice)
     url = reverse("plan-change", args=[built.code])
-    first = {"choices": "yes", "version": built.version, "add_nodes": "1"}
+    first = {"version": built.version, "add_nodes": "1"}
     option = Page(web, web.post(url, first, follow=True)).row
 
     again = Page(web, web.post(url, data, follow=True))
@@ -290,7 +290,7 @@ def test_option_that_was_not_built_never_goes_into_operation(web, team, alice, d
     assert open_page(web, "plan", unbuilt).follow("Open the sign-off").row == built
 
     go_live(web, built)
-    web.post(reverse("plan-change", args=[unbuilt.code]), {"choices": "yes", "planned": "other"})
+    web.post(reverse("plan-change", args=[unbuilt.code]), {"planned": "other"})
 
     assert plan_stage(reloaded(built)).is_in_operation
     assert plan_stage(reloaded(unbuilt)).is_not_chosen

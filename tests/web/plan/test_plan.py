@@ -129,7 +129,7 @@ def test_proposal_stage_begins_once_a_proposal_exists(web, hub):
     before = hub(an_example("iscsi-2node-2025"))
     code = before.context["row"].code
 
-    web.post(reverse("plan-proposal", args=[code]))
+    web.post(reverse("plan-proposal-create", args=[code]))
 
     after = web.get(reverse("plan", args=[code]))
     states = [page.context["marks"]["Proposal"].state for page in (before, after)]

@@ -263,7 +263,8 @@ def test_published_proposal_needs_its_acceptance_before_later_stages(web, comple
             "Your change was not applied because the plan has already moved to a different stage."
             in mark(web, complete, **sent).text
         )
-    assert "once the client has accepted" in mark(web, complete, stage="operation").text
+    sign_off = web.post(reverse("plan-handover", args=[complete.code]), follow=True)
+    assert "once the client has accepted" in sign_off.text
     assert mark(web, complete, stage="built").status_code == 404
     assert state(web, complete)[1] == "Draft"
 

@@ -148,7 +148,7 @@ def test_plan_a_change_starts_from_confirmed_hardware(web, built):
 def test_cluster_that_is_not_in_operation_offers_no_change(web, built):
     Project.objects.update(in_operation_at=None)
 
-    web.post(reverse("plan-change", args=[built.code]), {"choices": "yes", "planned": "other"})
+    web.post(reverse("plan-change", args=[built.code]), {"planned": "other"})
 
     assert "Plan a change" not in overview(web, built).text
     assert "Plan as a change" not in add_node(web, built).text

@@ -3,6 +3,7 @@
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
+from django.utils import timezone
 
 from planner import plan_json
 from planner.core.baseline import existing_device, start_change
@@ -117,7 +118,8 @@ def test_option_is_compared_with_today_and_becomes_it(web, project):
     (difference,) = web.get(url("plan-today", option)).context["differences"]
     assert (difference.before[:3], difference.after[:3]) == ("128", "384")
 
-    response = web.post(url("plan-today-complete", option), {"version": 1}, follow=True)
+    signed = {"version": 1, "day": timezone.localdate(), "confirmed": "yes"}
+    response = web.post(url("plan-handover", option), signed, follow=True)
 
     assert response.context["row"] == today
     assert snapshot(today).nodes[1].memory_gib == 384

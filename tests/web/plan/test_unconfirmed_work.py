@@ -19,7 +19,7 @@ from tests.web.wizard.pages import Page
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 
-OWN_DESIGN = {"choices": "yes", "planned": "other"}
+OWN_DESIGN = {"planned": "other"}
 
 
 @pytest.fixture

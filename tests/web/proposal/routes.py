@@ -6,7 +6,7 @@ ROUTES = {
     "plan-proposal": plan(READ, EDIT, guests=False),
     **{
         f"plan-proposal-edit-{tab}": plan(READ, EDIT, guests=False)
-        for tab in ("prices", "dates", "text", "schedule", "texts", "terms", "cover")
+        for tab in ("prices", "dates", "text")
     },
     "plan-proposal-create": plan(None, EDIT, guests=False),
     "plan-proposal-revision-restore": plan(None, EDIT, guests=False),

@@ -62,7 +62,7 @@ def test_migration_without_build_steps_is_pointed_out(sign_in, alice, row, movin
     assert point.url in sign_in(alice).get(reverse("plan-proposal-send", args=[row.code])).text
 
 
-@pytest.mark.parametrize("route", ["plan-proposal-edit-texts", "plan-proposal-send"])
+@pytest.mark.parametrize("route", ["plan-proposal-edit-text", "plan-proposal-send"])
 def test_migration_in_the_scope_of_a_new_cluster_links_to_the_job(sign_in, alice, row, route):
     edited(row, alice, scope=Scope(migration=True))
 

@@ -61,7 +61,7 @@ def priced(web, row):
     web.post(address(row, "servers-choice"), SERVER)
     web.post(address(row, "servers-create"), {"version": row.version, "server": "Small", **SITE})
     url = address(row, "proposal")
-    sent = form_data(web.post(url, follow=True))
+    sent = form_data(web.post(f"{url}new/", follow=True))
     empty = [name for name in price_names(sent) if sent[name] == [""]]
     web.post(url, sent | dict.fromkeys(empty, "1,000") | {"day_rate": "1000", "days-2-A": "5"})
     return row
@@ -88,7 +88,7 @@ def test_server_search_prices_carry_over_to_proposal(web, row):
 
     found = web.get(address(row, "proposal-costs"))
     web.post(address(row, "servers-create"), {"version": row.version, "server": "Small", **SITE})
-    page = web.post(address(row, "proposal"), follow=True)
+    page = web.post(address(row, "proposal-create"), follow=True)
 
     assert "Storage array: " in found.text
     assert read_offer(current_offer(row)).currency == "USD"
@@ -131,7 +131,7 @@ def test_proposal_document_shows_cost_comparison_with_sources(web, priced, alice
     save_price_list(team=priced.team, prices=listed, seen=list_digest(()), by=alice)
     sent = form_data(web.get(f"{url}costs/")) | {"leave-out": "support power"}
     quotes = dict.fromkeys(("vcf", "vcf_1"), "400") | {"vcf_source": "Quote 7"}
-    costs = web.post(url, sent | quotes, follow=True).context["costs"]  # the former URL
+    costs = web.post(f"{url}costs/", sent | quotes, follow=True).context["costs"]
 
     page = web.post(url, form_data(web.get(url)) | {"then": "text"}, follow=True)
 
@@ -146,11 +146,11 @@ def test_proposal_document_shows_cost_comparison_with_sources(web, priced, alice
 def test_non_vmware_plan_shows_cost_comparison_only_on_request(web, team, alice):
     plan = plan_json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     url = address(create_plan(team=team, plan=plan, by=alice), "proposal")
-    before = web.post(url, follow=True)
+    before = web.post(f"{url}new/", follow=True)
     text_step = web.get(f"{url}text/")
-    sent = form_data(web.get(url, {"costs": ""})) | {"vmware_cores": "64"}
+    sent = form_data(web.get(f"{url}costs/")) | {"vmware_cores": "64"}
 
-    page = web.post(url.replace("proposal", "costs"), sent, follow=True)  # the former URL
+    page = web.post(f"{url}costs/", sent, follow=True)
 
     assert "costs" not in [stop.slug for stop in before.context["steps"].stops]
     assert "VMware" not in before.text + text_step.text
@@ -169,7 +169,7 @@ def test_proposal_page_asks_for_vmware_core_count_when_rvtools_export_lacks_it(w
     page = web.get(address(row, "proposal-costs"))
     assert "enter the number of cores licensed for VMware" in page.text
     sent = form_data(page) | {"vmware_cores": "64"}
-    page = web.post(address(row, "proposal"), sent, follow=True)
+    page = web.post(address(row, "proposal-costs"), sent, follow=True)
 
     assert page.context["costs"].vmware_cores == 64
 
@@ -203,11 +203,11 @@ def test_entered_cost_keeps_exact_amount_and_source(web, priced):
 def test_cost_in_other_currency_is_ignored_but_not_deleted(web, priced):
     url = address(priced, "proposal")
     sent = form_data(web.get(f"{url}costs/"))
-    web.post(url, sent | {"vcf": "400", "vcf_source": "Quote 7"})
+    web.post(f"{url}costs/", sent | {"vcf": "400", "vcf_source": "Quote 7"})
     web.post(url, form_data(web.get(url)) | {"currency": "EUR"})
 
     page = web.get(f"{url}costs/")
-    web.post(url, form_data(page))
+    web.post(f"{url}costs/", form_data(page))
 
     assert "VMware Cloud Foundation has not been priced for terms of 1, 3 and 5 years" in page.text
     assert stored_move(priced).settings.costs.prices["vcf"].currency == "USD"
@@ -261,9 +261,7 @@ def test_subscription_end_date_has_one_form_and_determines_the_months(web, row):
     url = address(row, "proposal-costs")
     page = web.get(url)
     assert "from the end of the subscription" not in page.text
-    sent = form_data(page)
-
-    assert "now has its own form" in web.post(url, sent | {"vmware_ends": "2099-12-31"}).text
+    assert "vmware_ends" not in form_data(page)
     assert address(row, "tasks-migration") in page.text
 
     end_subscription(web, row, "2099-12-31")

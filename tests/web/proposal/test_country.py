@@ -38,7 +38,7 @@ pytestmark = pytest.mark.django_db
 def test_country_on_prices_sets_up_the_proposal_and_the_team(
     web, row, team, proposal_url, country, paper, expected
 ):
-    page = web.post(proposal_url, follow=True)
+    page = web.post(f"{proposal_url}new/", follow=True)
     assert "country" in page.context["form"].fields
 
     page = web.post(proposal_url, form_data(page) | {"country": country}, follow=True)
@@ -54,17 +54,19 @@ def test_country_on_prices_sets_up_the_proposal_and_the_team(
 def test_country_gives_its_holidays_to_the_plan_that_is_being_priced(web, moving):
     url = reverse("plan-proposal", args=[moving.code])
 
-    web.post(url, form_data(web.post(url, follow=True)) | {"country": "IE", "currency": "GBP"})
+    web.post(
+        url, form_data(web.post(f"{url}new/", follow=True)) | {"country": "IE", "currency": "GBP"}
+    )
 
     assert reloaded(moving).document.work.holidays == "IE"
     assert offer_of(moving).currency == "GBP"
-    schedule = web.get(reverse("plan-proposal-edit-schedule", args=[moving.code]))
+    schedule = web.get(reverse("plan-proposal-edit-dates", args=[moving.code]))
     assert "skips public holidays (Ireland)" in schedule.text
 
 
 def test_team_with_a_currency_is_not_asked_and_keeps_its_details(web, row, team, proposal_url):
     CompanyDetails.objects.create(team=team, currency="EUR", holidays="NL")
-    assert "country" not in web.post(proposal_url, follow=True).context["form"].fields
+    assert "country" not in web.post(f"{proposal_url}new/", follow=True).context["form"].fields
     before = offer_of(row)
     url = reverse("team-company", args=[team.pk])
 
@@ -142,7 +144,7 @@ def test_tax_rate_is_remembered_only_in_the_same_currency(
 ):
     CompanyDetails.objects.create(team=team, currency="GBP")
     typed = {"currency": currency, "vat_percent": "10", "tax_on": "goods"}
-    web.post(proposal_url, form_data(web.post(proposal_url, follow=True)) | typed)
+    web.post(proposal_url, form_data(web.post(f"{proposal_url}new/", follow=True)) | typed)
     assert offer_of(row).vat_percent == 10
 
     offer = new_offer(team=team, plans={"A": row.document})

@@ -51,7 +51,7 @@ def test_header_does_not_offer_the_draft_as_the_accepted_proposal(web, team, ali
 
 
 def test_incomplete_proposal_is_not_prerendered(web, row, proposal_url):
-    web.post(proposal_url)
+    web.post(f"{proposal_url}new/")
 
     assert web.post(f"{proposal_url}prepare/").status_code == 204
 

@@ -1,8 +1,6 @@
 """Tests for the proposal editor's steps, wording and buttons, and for the accepted order."""
 
-import json
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 from lxml import html
@@ -10,7 +8,6 @@ from lxml import html
 from planner.offers.clauses import Clause
 from planner.offers.phases import MIGRATION
 from planner.offers.placeholders import standard_fields
-from planner.offers.schema import Situation
 from planner.offers.tailoring import NEW_VMS
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option
@@ -176,41 +173,12 @@ def test_tab_button_saves_the_input_and_opens_its_tab_without_javascript(web, ro
     assert (saved.url, offer_of(row).title) == (f"{proposal_url}dates/", "New")
 
 
-def test_form_of_version_1_8_saves_and_leads_to_the_step_of_its_tab(web, row, proposal_url):
-    """The file has the form that 1.8.0 rendered for the proposal of the ``web`` fixture."""
-    form = json.loads(Path(__file__).with_name("editor-form-1.8.0.json").read_text())
-    before = offer_of(row)
-
-    for tab, values, step, sections in (
-        ("prices", {"day_rate": "1300", "then": "schedule"}, "dates", []),
-        ("schedule", {"start_on": "2099-03-02", "then": "texts"}, "text", ["opening"]),
-        ("texts", {"windows_server": "2016", "then": "terms"}, "text", ["terms"]),
-        ("terms", {"payment_days": "14", "then": "cover"}, "text", ["cover"]),
-        ("cover", {"title": "Platform"}, "text", ["cover"]),  # the Save button
-    ):
-        page = web.post(f"{proposal_url}{tab}/", form | values, follow=True)
-
-        assert page.redirect_chain
-        assert page.context["steps"].current.slug == step
-        assert html.fromstring(page.text).xpath("//details[@data-chapter][@open]/@id") == sections
-
-    offer = offer_of(row)
-    saved = {
-        "day_rate_cents": 130_000,
-        "start_on": "2099-03-02",
-        "situation": Situation(windows_server="2016"),
-        "payment_days": 14,
-        "title": "Platform",
-    }
-    assert offer == replace(before, **saved)
-
-
 def test_editor_says_what_is_printed_for_empty_fields(web, row, alice, proposal_url):
     stored = current_offer(row)
     offer = replace(offer_of(row), goals=(), assumptions=None)
     save_offer(stored=stored, offer=offer, version=stored.version, by=alice)
 
-    page = web.get(f"{proposal_url}texts/")
+    page = web.get(f"{proposal_url}text/")
 
     assert "This proposal has sample assumptions and no objectives." in page.text
     for name in ("title", "subtitle"):

@@ -410,11 +410,11 @@ def test_date_that_cannot_be_used_gets_a_remark(draft):
 def test_duration_of_the_delivery_is_hidden_but_kept_while_it_has_a_date(draft):
     draft.enter(**{"weeks-1": 8})
     draft.enter(delivery_on=LATE)
-    assert "weeks-1" not in form_data(draft.get("plan-proposal-edit-schedule"))
+    assert "weeks-1" not in form_data(draft.get("plan-proposal-edit-dates"))
 
     draft.enter(delivery_on="")
 
-    assert form_data(draft.get("plan-proposal-edit-schedule"))["weeks-1"] == ["8"]
+    assert form_data(draft.get("plan-proposal-edit-dates"))["weeks-1"] == ["8"]
 
 
 def test_end_after_the_clients_last_day_is_reported_wherever_the_tasks_are(draft):

@@ -103,12 +103,3 @@ def test_older_offer_changes_only_by_the_checkbox_that_is_cleared(web, row, alic
     after = printed(row, alice).offer
     assert set(before.exclusions) ^ set(after.exclusions) == {Clause.NO_DISPOSAL.value}
     assert after.duties == before.duties
-
-
-@pytest.mark.parametrize("row", ["vmware_migration"], indirect=True)
-def test_form_from_before_the_checkboxes_clears_none_of_them(web, row, alice):
-    absent = {name: [] for name in ("has_scope", "migrates", "standard_exclusions")}
-
-    edit(web, row, absent | {"exclusions": f"{Clause.NO_BACKUP.value}\nFax"})
-
-    assert printed(row, alice).offer.exclusions[:2] == (Clause.NO_BACKUP.value, "Fax")

@@ -335,23 +335,21 @@ def test_guest_can_approve_plan_but_not_proposal(team, alice, carol, mallory, si
     assert (bool(changed_draft["approved"]), changed_draft["lacks_approval"]) == (False, True)
 
 
-def test_legacy_approval_urls_for_plan_and_proposal_each_approve_only_their_own_document(
+def test_approval_urls_for_plan_and_proposal_each_approve_only_their_own_document(
     team, alice, carol, sign_in
 ):
     row = a_bare_project(team, alice)["A"]
     revision = current_offer(row).revisions.get()
-    old = f"/plans/{row.code}"
+    url = reverse("plan-proposal-send", args=[row.code])
 
     approval.request_review(row=row, by=alice, reviewers=[carol])
-    sign_in(carol).post(
-        f"{old}/approval/answer/", {"version": 1, "answer": "approved"}, follow=True
-    )
+    sign_in(carol).post(f"{url}answer/", {"version": 1, "answer": "approved"}, follow=True)
     assert approval.approvals(row.revisions.get())
     assert not approval.approvals(revision, {"A": 1, "B": 1})
 
     approval.request_review(row=row, by=alice, reviewers=[carol])
     sent = {"seen": "1 A1 B1", "answer": "approved"}
-    sign_in(carol).post(f"{old}/client-proposal/releases/answer/", sent, follow=True)
+    sign_in(carol).post(f"{url}answer/", sent, follow=True)
     assert approval.approvals(revision, {"A": 1, "B": 1})
 
 

@@ -30,7 +30,7 @@ BOTH = {
 
 
 def enter(web, url, values):
-    page = web.post(url, follow=True)
+    page = web.post(f"{url}new/", follow=True)
     return web.post(url, form_data(page) | values, follow=True)
 
 
@@ -212,7 +212,7 @@ def test_returning_client_keeps_the_rate_and_prices_names_the_current_one(
     CompanyDetails.objects.create(team=team, currency="EUR", tax_name="VAT", vat_percent=24)
     change = plan_next_change(row=built, by=alice)
 
-    page = web.post(reverse("plan-proposal", args=[change.code]), follow=True)
+    page = web.post(reverse("plan-proposal-create", args=[change.code]), follow=True)
 
     assert offer_of(change).vat_percent == earlier["vat_percent"]
     remarks = [notice.text for notice in page.context["notices"] if "24%" in notice.text]

@@ -64,7 +64,7 @@ def test_days_of_an_earlier_migration_are_only_shown(web, team, alice, moving):
     offer_handover(team, alice, "new", days=40)
     url = reverse("plan-proposal", args=[moving.code])
 
-    page = web.post(url, follow=True)
+    page = web.post(f"{url}new/", follow=True)
     web.post(url, form_data(page) | {"use-estimates": ""})
 
     offer = read_offer(current_offer(moving))

@@ -51,7 +51,7 @@ def test_team_terms_become_defaults_that_each_proposal_can_change(team, alice, r
     submit(web, texts, law="German law applies.", liability="{provider} is liable for intent.")
     submit(web, reverse("team-company", args=[team.pk]), payment_days="14")
     url = f"/plans/{rows['A'].code}/proposal/"
-    web.post(url)
+    web.post(f"{url}new/")
 
     submit(web, url, governing_law="", support="By phone.", client_address="Mill Lane 3\r\nKiel")
 

@@ -154,11 +154,3 @@ def test_node_and_vm_pages_lead_to_save_as_template_form(alice, row):
 
     selected = [page.tree.xpath("//select[@name='what']")[0].value for page in pages]
     assert selected == ["node/HV01", "vm/SQL"]
-
-
-def test_template_form_of_an_earlier_release_still_saves(alice, row):
-    url = f"{row.get_absolute_url()}servers/library/keep/"
-
-    web_of(alice).post(url, {"what": "plan", "name": "Ours"}, follow=True)
-
-    assert LibraryEntry.objects.get().name == "Ours"

@@ -9,7 +9,6 @@ from planner.core.vms import disks_by_volume
 from planner.designer.planned_changes import replace_array
 from planner.offers.purchases import purchases
 from planner.services.plans.today import create_project
-from planner.web.wizard.former_fields import translate_former_fields
 from planner.web.wizard.networking import NetworkingForm
 from planner.web.wizard.storage import StorageForm
 from tests.designer.test_client_facts import volumes
@@ -107,15 +106,6 @@ def test_volumes_use_the_units_of_windows_and_the_array_those_of_its_vendor():
     changes = form.facts.changes()
     assert [(row.size_gib, row.free_gib) for row in changes["volumes"]] == [(2048, 512)]
     assert round(changes["array_free_gib"]) == 931
-
-
-def test_page_that_showed_decimal_sizes_changes_only_the_edited_ones():
-    plan = running_cluster(volumes={"A": "3725 GiB, 931 GiB free", "B": "3725 GiB"})
-    sent = {"volume_1_size": "4", "volume_1_free": "1", "volume_2_size": "5"}
-
-    form = StorageForm(plan, translate_former_fields({**sent, "app_version": "1.4.0"}, plan))
-
-    assert form.changed_names == ["volume_2_size"]
 
 
 def test_long_list_of_volumes_is_summarized(web, store):

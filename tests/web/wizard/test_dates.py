@@ -75,7 +75,7 @@ def test_closed_days_are_listed_while_the_work_has_no_dates(send):
 
 @pytest.mark.parametrize(
     ("country", "region", "stored"),
-    [("US", "", "US"), ("DE", "US-TX", "DE"), ("de-by", "", "DE-BY"), ("CA", "", None)],
+    [("US", "", "US"), ("DE", "US-TX", "DE"), ("DE", "DE-BY", "DE-BY"), ("CA", "", None)],
 )
 def test_region_is_required_only_where_holidays_are_regional(send, row, country, region, stored):
     page = send(holidays=country, holiday_region=region)
@@ -110,16 +110,6 @@ def test_periods_of_two_people_are_both_kept_once(send, row):
         ClosedDates(name="Audit", first_day="2033-04-25", last_day="2033-04-27"),
         ClosedDates(name="Closed", first_day="2033-05-09"),
     }
-
-
-def test_closed_dates_of_a_former_form_are_shown_again_as_text(web, row):
-    data = {**MONDAYS, "version": 1, "holidays": "UK", "closed": "Week of March 8, 2033"}
-
-    page = Page(web, web.post(reverse("plan-tasks-window", args=[row.code]), data))
-
-    assert "Week of March 8, 2033" in page.text
-    assert (page.values["holidays"], page.values["starts"]) == ("GB", "18:00")
-    assert now(row).work.window is None
 
 
 def test_removing_the_window_saves_the_rest_of_the_form(send, row):

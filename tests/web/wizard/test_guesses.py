@@ -23,7 +23,7 @@ def today(team, alice):
 
 @pytest.fixture
 def option(web, today):
-    return post_changes(web, today, planned="upgrade-windows").row
+    return post_changes(web, today, windows_server="2025").row
 
 
 def question_list(page):

@@ -24,8 +24,8 @@ def test_controllers_and_hbas_that_plan_lacks_can_be_answered(web, store):
     assert typed.items() <= open_step(web, row, "storage").values.items()
 
 
-def test_old_link_presets_its_answers_without_saving(web, row):
-    url = f"{reverse('plan', args=[row.code])}requirements/answers/"
+def test_link_presets_its_answers_without_saving(web, row):
+    url = f"{reverse('plan', args=[row.code])}wizard/"
 
     page = visit(web, url, nodes=9, nics=6, storage="smb")
 

@@ -10,42 +10,16 @@ from tests.support.stored import now
 from tests.web.wizard.pages import STEPS, Page, a_file, open_step, visit
 from tests.web.wizard.test_certification import PLAN, with_cards
 
-# What the pages of version 1.1.0 sent for a plan with the default answers.
-NODES = {
-    "nodes": "3",
-    "nodes_other": "",
-    "processor_vendor": "open",
-    "servers": "sized",
-    "server": "",
-    "processor": "",
-    "sockets": "2",
-    "cores": "12",
-    "memory": "384",
-}
-NETWORKING = {
-    "nics": "4",
-    "speed": "25",
-    "rdma": "none",
-    "layout": "dedicated",
-    "nics_2": "",
-    "speed_2": "",
-    "rdma_2": "none",
-    "subnet": "10.0.0.0/24",
-    "domain": "corp.example.com",
-    "gateway": "",
-    "dns_servers": "",
-}
-
 
 @pytest.fixture
 def upgrade(monkeypatch):
     return lambda: monkeypatch.setattr(planner, "__version__", "99.0.0")
 
 
-def post_former(web, row, step, fields):
-    """Post a form from before forms named their version, and check that nothing is saved."""
+def post_outdated(web, row, step, fields):
+    """Post a form of another version, and check that nothing is saved."""
     before = now(row)
-    data = {"csrfmiddlewaretoken": "token", "version": 1, **fields}
+    data = {"app_version": "1.8.0-2", "version": 1, **fields}
     page = Page(web, web.post(reverse("plan-wizard", args=[row.code, step]), data))
     assert has_notice(page)
     assert now(row) == before
@@ -105,60 +79,38 @@ def test_live_checks_are_refused_for_an_outdated_form(web, row, upgrade):
     assert (response.status_code, response["Clusterwright-Banner"]) == (409, "true")
 
 
-def test_former_server_fields_fill_the_table(web, row):
-    typed = {"servers": "known", "memory": "768", "nodes_other": "5", "processor_vendor": "amd"}
-    page = post_former(web, row, "nodes", NODES | typed)
+def test_answers_that_moved_to_another_step_are_kept(web, row):
+    post_outdated(web, row, "networking", {"dns_servers": "10.0.0.53"}).apply()
 
-    page.apply()
-
-    assert left_over(page) == []
-    servers = [(node.memory_gib, node.processor.vendor) for node in now(row).nodes]
-    assert servers == [(768, "amd")] * 5
-
-
-@pytest.mark.parametrize(("step", "fields"), [("nodes", NODES), ("networking", NETWORKING)])
-def test_untouched_former_form_confirms_no_suggestion(web, row, step, fields):
-    assert post_former(web, row, step, fields).answers == open_step(web, row, step).answers
-
-
-def test_former_ports_and_answers_that_moved_to_another_step_are_kept(web, row):
-    typed = {"nics": "6", "speed": "10", "dns_servers": "10.0.0.53"}
-
-    post_former(web, row, "networking", NETWORKING | typed).apply()
-
-    plan = now(row)
-    assert [nic.speed_gbps for nic in plan.nodes[0].nics] == [10] * 6
     assert open_step(web, row, "addresses").answers["dns_servers"] == "10.0.0.53"
-    assert is_assumed(plan, "directory", "domain")
+    assert is_assumed(now(row), "directory", "domain")
 
 
 def test_answers_without_a_field_are_listed(web, row):
-    typed = {"nics": "2", "nics_2": "2", "speed_2": "1", "rack_name": "<b>R7", "export": a_file()}
+    typed = {"rack_name": "<b>R7", "export": a_file()}
 
-    page = post_former(web, row, "networking", NETWORKING | typed)
+    page = post_outdated(web, row, "networking", typed)
 
-    assert set(left_over(page)) >= {
-        "Ports per node: 2",
-        "Gbit/s (NIC type 2): 1",
-        "Rack name: <b>R7",
-        "Inventory file: vms.csv",
-    }
+    assert left_over(page) == ["Rack name: <b>R7", "Export: vms.csv"]
 
 
 def test_certification_is_not_applied_to_rows_that_were_regrouped(web, store):
     typed = {"server_1_status": "certified", "nic_1_status": "certified"}
 
-    page = post_former(web, store(with_cards(PLAN)), "certification", typed)
+    page = post_outdated(web, store(with_cards(PLAN)), "certification", typed)
 
     assert [page.answers[name] for name in typed] == ["certified", "unknown"]
-    assert left_over(page) == ["NIC 1 status: certified"]
+    assert left_over(page) == ["Nic 1 status: certified"]
 
 
-def test_outdated_form_keeps_what_a_colleague_saved(web, row):
+def test_outdated_form_keeps_what_a_colleague_saved(web, row, upgrade):
+    mine = open_step(web, row, "addresses")
     open_step(web, row, "addresses").apply(domain="ad.tailspin.com")
+    upgrade()
 
-    page = post_former(web, row, "networking", NETWORKING | {"dns_servers": "10.0.0.53"})
+    page = mine.submit(dns_servers="10.0.0.53")
 
+    assert has_notice(page)
     assert (page.answers["domain"], page.answers["dns_servers"]) == ("ad.tailspin.com", "10.0.0.53")
 
 
@@ -169,7 +121,7 @@ def test_post_of_a_script_is_saved_unless_an_answer_would_be_lost(web, row, more
     assert len(now(row).nodes) == node_count
 
 
-def test_page_of_version_1_4_0_is_not_saved_because_its_sizes_were_decimal(web, row):
+def test_outdated_form_is_not_saved_even_if_it_was_reviewed(web, row):
     page = open_step(web, row, "storage")
 
     web.post(

@@ -190,18 +190,13 @@ def test_planning_the_recommended_changes_leaves_today_alone(web, today):
 
 
 @pytest.mark.parametrize(
-    ("key", "step"),
-    [
-        ("add-node", "nodes"),
-        ("replace-servers", "nodes"),
-        ("replace-array", "storage"),
-        ("upgrade-windows", "project"),
-    ],
+    "wish",
+    [{"add_nodes": 1}, {"replace": "servers"}, {"replace": "array"}, {"windows_server": "2025"}],
 )
-def test_other_change_opens_its_step_in_a_new_option(web, today, key, step):
-    page = post_changes(web, today, planned=key)
+def test_other_change_opens_its_tasks_in_a_new_option(web, today, wish):
+    page = post_changes(web, today, **wish)
 
-    assert (page.step, page.row.letter) == (step, "A")
+    assert (page.step, page.row.letter) == ("build-plan", "A")
     assert step_note(page, "workload") == "No change"
     assert last_step(web, page.row).texts("//*[@id='tasks']//li")
 
@@ -216,7 +211,7 @@ def test_guest_sees_the_assessment_but_cannot_plan_a_change(today, mallory):
     Guest.objects.create(plan=today, user=mallory, role="editor")
     guest = browser_of(mallory)
 
-    refused = guest.post(reverse("plan-changes", args=[today.code]), {"planned": "add-node"})
+    refused = guest.post(reverse("plan-changes", args=[today.code]), {"add_nodes": 1})
 
     assert (refused.status_code, PlanRow.objects.count()) == (404, 1)
     assert "Plan these changes" not in last_step(guest, today).text

@@ -175,7 +175,7 @@ def test_totals_must_be_complete_and_give_each_vm_a_size(page, wrong):
 def test_proposal_does_not_list_the_names_that_totals_generate(web, page, row):
     page.apply(**TOTALS)
 
-    web.post(f"/plans/{row.code}/proposal/")
+    web.post(f"/plans/{row.code}/proposal/new/")
     proposal = web.get(f"/plans/{row.code}/proposal/text/").context["pages"]
 
     assert "37" in proposal
