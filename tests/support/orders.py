@@ -82,10 +82,10 @@ class Order:
         return web.post(url, form_data(web.get(url)) | entered)
 
     def send(self, note=""):
-        """Send the dates that the Send page shows."""
+        """Send the dates that the Order page shows."""
         web = self.web
-        form = form_data(web.get(self.url("plan-proposal-send")), "new-dates")
-        return web.post(self.url("plan-proposal-send-dates"), form | {"note": note}, follow=True)
+        form = form_data(web.get(self.url("plan-documents-order")), "new-dates")
+        return web.post(self.url("plan-documents-dates"), form | {"note": note}, follow=True)
 
     def finish(self, *keys):
         """Complete the steps of these tasks of a migration today."""
