@@ -1,5 +1,6 @@
 """Tests the migrations that move what all options share from the first plan to a ``Project``."""
 
+import re
 from dataclasses import replace
 from io import BytesIO
 from zipfile import ZipFile
@@ -27,6 +28,11 @@ pytestmark = pytest.mark.django_db(transaction=True)
 CLIENT = Client(name="Contoso")
 
 
+def without_project_id(content):
+    """Drop the ID of an offer's project, because migrating forward creates the projects anew."""
+    return re.sub(rb'"project_id": \d+', b"", content)
+
+
 def stored_data(team, member, guest):
     """Return everything that must be the same before and after the migrations."""
     archive = ZipFile(BytesIO(b"".join(client_archive(team, client_named(CLIENT.name), day=""))))
@@ -42,7 +48,7 @@ def stored_data(team, member, guest):
         "recycle bin": set(PlanRow.objects.in_bin(member, Action.READ)),
         "releases": list(Release.objects.values()),
         "audit log": list(Event.objects.values()),
-        "archive": {name: archive.read(name) for name in archive.namelist()},
+        "archive": {name: without_project_id(archive.read(name)) for name in archive.namelist()},
     }
 
 
