@@ -48,7 +48,7 @@ REPLACED = {
     r"\bremed(y|ies)\b|\bwork before\b": "remediation",
     r"\bwhat you have\b": "current environment",
     r"\bold (hosts?|platform|servers?|vms?)\b": "existing hosts, existing platform or source VM",
-    r"(?<!“)\breleases?\b(?! of ONTAP|$)|\b(un|not )released\b": "publish, or version",
+    r"(?<!“)\breleases?\b(?! of ONTAP|\.json|$)|\b(un|not )released\b": "publish, or version",
     r"\b(the|import|download|hardware) registers?\b(?!\.xlsx)": "build workbook",
     r"\bbuild records?\b": "build log",
     r"\bwhat others have ready\b": "prerequisites",
