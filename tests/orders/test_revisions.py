@@ -247,3 +247,11 @@ def test_acceptance_of_a_build_plan_ends_with_its_next_version(deal):
     publish_plan(deal.first, deal.user, "approval")
 
     assert (deal.first.project.chosen, deal.first.project.accepted) == (None, None)
+
+
+def test_post_that_is_not_the_editors_form_leaves_the_draft_alone(deal):
+    stored = current_offer(deal.price().first)
+
+    deal.post("plan-proposal", seen=stored.version, restore=1)
+
+    assert current_offer(deal.first).document == stored.document
