@@ -288,6 +288,18 @@ class OrderMachine(RuleBasedStateMachine):
 
         self.attempt("change the client and undo that", change_and_undo, is_allowed=True)
 
+    @precondition(lambda self: self.model.chosen and not (self.is_running or self.has_clusters))
+    @precondition(lambda self: not (self.model.is_closed or "operation" in self.model.marks))
+    @rule()
+    def block_design_and_undo(self):
+        def block_and_undo():
+            key = self.model.chosen
+            option = save(self.deal.option(key), self.user, lambda plan: with_memory(plan, 4))
+            assert "Blocked" in self.deal.line(key)
+            undo_save(row=option, by=self.user, number=option.version)
+
+        self.attempt("block the chosen design and undo that", block_and_undo, is_allowed=True)
+
     @precondition(lambda self: self.model.chosen and not self.has_later_project)
     @rule(moves=st.booleans())
     def move_or_delete_and_restore(self, moves):

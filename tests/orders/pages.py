@@ -77,7 +77,7 @@ def check_client_page(machine):
         (accepted,) = page.texts("//section[@class='accepted']")
         assert whole(model.order.total) in accepted
         assert (UPS.name in accepted) == model.order.has_ups
-        assert not page.tree.xpath("//main//*[contains(@class, 'alert-warning')]")
+        assert not page.tree.xpath("//*[contains(@class, 'alert-warning')][not(ancestor::details)]")
 
 
 def check_guest_pages(machine):
