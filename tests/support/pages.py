@@ -134,4 +134,4 @@ def tab_url(code, place):
     if tab := next((each for each in section.tabs if name in ("", each.slug)), None):
         return section.url(code, tab)
     spec = next(each for each in section.grids if each.name == name.replace("-", "_"))
-    return f"{section.list_url(code, spec)}?list={spec.name}"
+    return section.list_url(code, spec)

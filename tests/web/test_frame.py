@@ -74,13 +74,6 @@ def test_migration_has_its_tasks_on_a_step_before_the_last(web, migration):
     assert last.texts("//table[@aria-label='Design summary']//th")[-1] == "Migration"
 
 
-def test_bookmarked_task_opens_on_the_migration_step(web, migration):
-    page = open_path(web, migration, "wizard/build-plan/", task=3)
-
-    assert page.step == "migration"
-    assert page.tree.xpath("//*[@id='tasks']//a[@aria-current]/@id") == ["task-3"]
-
-
 def test_refused_migration_says_so_on_both_steps(web, team, alice):
     row = create_plan(team=team, plan=three_esxi_hosts(array_free="1 TB"), by=alice)
 

@@ -77,7 +77,7 @@ def tab_page(
         ListPage(
             spec, page_of_list(opened.plan, spec, request.GET), shows_all_columns(request, spec)
         )
-        for spec in tab.grids_for(opened.plan, request.GET.get("list", ""))
+        for spec in tab.grids_for(opened.plan)
     ]
     form = PageForm(
         submitted.data,

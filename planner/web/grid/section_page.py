@@ -139,11 +139,7 @@ def render_tab(
         "grids": [
             (grid, LIST_NOTES.get(grid.spec.name), EXAMPLES.get(grid.spec.name)) for grid in grids
         ],
-        "open_lists": [
-            grid.spec.name
-            for grid in grids
-            if grid.spec.name == request.GET.get("list") or _is_open(grid, form, context["report"])
-        ],
+        "open_lists": [grid.spec.name for grid in grids if _is_open(grid, form, context["report"])],
         "has_parts": len(tab.grids) + len(tab.blocks) > 1,
         "suggested_names": {kinds: names for grid in grids for kinds, names in grid.names},
         "most_rows": MAX_ROWS,

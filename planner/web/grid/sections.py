@@ -41,14 +41,12 @@ class Tab:
     def blocks_for(self, plan: Plan) -> tuple[Block, ...]:
         return self.blocks if self.when is None or self.when(plan) else ()
 
-    def grids_for(self, plan: Plan, requested: str = "") -> list[ListSpec]:
-        """Return the lists that suit the plan, and the one named ``requested`` in any case."""
+    def grids_for(self, plan: Plan) -> list[ListSpec]:
+        """Return the lists that suit the plan."""
         grids = []
         for spec in self.grids:
             if fitted_spec := spec.fit_to_plan(plan):
                 grids.append(fitted_spec)
-            elif spec.name == requested:
-                grids.append(spec)
         if not grids and not self.blocks:
             return [self.grids[0]]  # The tab would otherwise be empty.
         return grids

@@ -93,12 +93,6 @@ def test_filter_for_accepted_findings_shows_who_accepted_each_and_why(web, store
     assert "Accepted by Eve on 31 January 2026: Agreed." in answer.content.decode()
 
 
-def test_former_filter_for_open_questions_leads_to_the_questions_page(web, stored):
-    row = stored("half-done-2019")
-
-    assert web.get(url("plan-findings", row, "?level=unknown")).url == url("plan-questions", row)
-
-
 @pytest.mark.parametrize("name", ["", "half-done-2019", "broken-everything", "article-fc"])
 def test_every_missing_value_belongs_to_a_topic_of_the_questions_page(name):
     plan = example(name) if name else a_plan(a_node())

@@ -18,7 +18,6 @@ from planner.offers.schema import Offer, Option
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.validation.draft_plan import MISSING
 from planner.web.findings.findings import fold_findings
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.forms import plan_file
@@ -267,22 +266,10 @@ def test_vm_list_uploaded_as_plan_is_recognized_and_rejected(web, team):
     assert not PlanRow.objects.exists()
 
 
-def test_former_upload_of_a_validation_report_still_creates_a_draft(web, team):
-    made = upload(web, team, VALIDATION_REPORT.read_bytes(), "Report.txt")
+def test_validation_report_uploaded_as_plan_is_recognized_and_rejected(web, team):
+    page = text(upload(web, team, VALIDATION_REPORT.read_bytes(), "Report.htm"))
 
-    row = PlanRow.objects.get()
-    assert row.title == (
-        "Compute1, Compute2 and 2 more: draft from validation report dated 2017-11-19"
-    )
-    assert [node.name for node in snapshot(row).nodes] == [f"Compute{n}" for n in range(1, 5)]
-    assert row.validation_files.get().file_name == "Report.txt.htm"
-    assert MISSING in web.get(made.url).text
-
-
-def test_truncated_validation_report_is_rejected_with_hint(web, team):
-    page = text(upload(web, team, VALIDATION_REPORT.read_bytes()[:100_000], "Report.htm"))
-
-    assert "The report is incomplete, so tests may be missing. Copy the file again." in page
+    assert "This file is a cluster validation report, not a plan." in page
     assert not PlanRow.objects.exists()
 
 

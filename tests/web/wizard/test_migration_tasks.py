@@ -210,7 +210,7 @@ def test_finished_task_of_a_change_says_so(web, team, alice):
 def test_hundred_waves_are_shortened_searched_and_listed_in_one_select(web, store):
     row = store(migration(web_count=100, max_vms_per_wave=1))
 
-    page = open_step(web, row, "build-plan", find="web-57")  # as in an older bookmark
+    page = open_step(web, row, "migration", find="web-57")
 
     assert len(page.tree.xpath("//*[@id='tasks']//li")) < 15
     assert len(page.tree.xpath("//*[@id='task-wave']//select")) == 1
