@@ -84,6 +84,8 @@ def _proposal(job: Job, sale: ProjectStatus) -> Mark:
         return _unless_closed(
             job, attention(f"{pluralize(sale.questions, 'question')} from the client")
         )
+    if sale.is_assessment_only and not job.row.is_today:
+        return Mark("ahead", "Only the assessment was ordered")
     if sale.is_acceptance_implied:
         return Mark("passed", "No acceptance recorded" if sale.release else "Not sent")
     if accepted_at := sale.dates.get("accepted"):

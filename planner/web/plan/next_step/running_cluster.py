@@ -4,11 +4,14 @@ from django.urls import reverse
 
 from planner.models import Plan as PlanRow
 from planner.services.projects.status import ProjectStatus
+from planner.services.projects.status_cache import status_of
 from planner.web.plan.next_step.step import Link, NextStep
 
 
 def leading_option(row: PlanRow) -> PlanRow:
     """Return the plan that the next step is about. Today defers to its first option."""
+    if status_of(row.project).is_assessment_only:
+        return row.proposal_plan
     row = row.chosen_option
     if not row.is_today:
         return row
