@@ -120,10 +120,10 @@ class Deal:
         url = reverse(route, args=[self.option(key).code, *args])
         return self.person.browser.post(url, data)
 
-    def price(self, day_rate=1000, **values):
+    def price(self, day_rate=1000, options=(), **values):
         """Price all options in whole euros, with an optional UPS."""
         first = self.first
-        options = options_of(first)
+        options = options or options_of(first)
         rows = {str(row.code): row for row in first.project.plans.all()}
         plans = {option.key: plan_for_offer(rows[option.plan]) for option in options}
         dates = dict.fromkeys(("offered_on", "valid_until", "start_on"))

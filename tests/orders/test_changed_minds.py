@@ -1,0 +1,111 @@
+"""What each side is told when the other one changes its mind."""
+
+import datetime
+
+import pytest
+from django.utils import timezone
+
+from planner.core.formatting import date
+from planner.models import Order, ShareLink
+from planner.offers import offer_json
+from planner.offers.schedule import calendar
+from planner.offers.schema import Option
+from planner.services.proposal_links import ensure_client_link
+from tests.orders.deal import Deal, change, with_memory
+from tests.support.projects import current_status, save
+
+
+@pytest.fixture
+def assessed(team, alice):
+    """A change has been planned, but the client has ordered only the assessment."""
+    deal = Deal(change(team, alice, sizes=(384,)), alice)
+    deal.price(options=(Option(key="A", plan=str(deal.code)),))
+    deal.publish().accept(1, "")
+    assert current_status(deal.first).stage == "accepted"
+    return deal
+
+
+def test_ordered_assessment_sells_no_planned_change(assessed):
+    assessed.mark_ordered("A")
+    assessed.go_live("A")
+
+    assert not Order.objects.filter(release=None)
+    assert not assessed.option("A").completed_in
+    for text in (assessed.text("plan"), assessed.text("plan", "A"), assessed.line()):
+        assert "Deliver the assessment" in text
+    assert "Accepted on" not in assessed.text("plan", "A")
+    assert assessed.page("plan-documents-order", "A").texts("//h1")[0].startswith("The change")
+
+
+def test_send_says_that_the_change_replaces_the_assessment(assessed):
+    assert "order for the assessment ends" not in assessed.text("plan-proposal-send")
+
+    assessed.price()
+
+    assert "order for the assessment ends" in assessed.text("plan-proposal-send")
+
+
+def test_both_sides_learn_that_an_open_revision_lacks_the_new_dates(deal):
+    deal.price().publish().accept(1, "B")
+    deal.price(day_rate=1100).publish()
+
+    deal.delay("B", 20)
+
+    assert "Proposal version 2 has the earlier dates" in deal.text("plan-documents-order", "B")
+    assert "This version has the earlier dates" in deal.client_page().text
+    assert "Record a signed order" in deal.page("plan-proposal-send").text
+    deal.publish()
+    assert "has the earlier dates" not in deal.text("plan-documents-order", "B")
+    assert "has the earlier dates" not in deal.client_page().text
+
+
+def test_order_that_was_signed_before_publishing_is_asked_about(deal):
+    deal.price().publish()
+    day = timezone.localdate() - datetime.timedelta(days=1)
+
+    deal.sign(1, "A", day=day)
+    assert not Order.objects.exists()
+    deal.post("plan-proposal-paper-order", number=1, option="A", signed_on=day, checked_day=day)
+
+    assert Order.objects.get().day == day
+    assert date(day) in deal.text("plan-history")
+
+
+def test_after_a_withdrawal_everybody_compares_with_the_order(deal, clock):
+    deal.price().publish().accept(1, "B")
+    deal.price(day_rate=1100).publish().accept(2, "A")
+    deal.client_page()
+    clock.shift(datetime.timedelta(minutes=2))
+
+    assert "order of proposal version 1 applies again" in deal.text(
+        "plan-proposal-send-withdraw", "", 2
+    )
+    deal.withdraw(2)
+    assert "withdrawn on" in deal.client_page().text
+    assert "from proposal version 1" in deal.text("plan-proposal-send")
+    (news,) = deal.publish().client_page().texts("//section[@class='news']")
+    assert "version 1" in news
+    assert "prices have not changed" not in news
+
+
+def test_new_link_lasts_until_the_dates_that_it_shows(deal):
+    deal.price().publish().sign(1, "B")
+    ShareLink.objects.all().delete()
+    deal.delay("B", 20)
+
+    link = ensure_client_link(release=deal.version(1), by=deal.user)
+
+    sent = offer_json.loads(deal.version(1).new_dates.get().document)
+    assert timezone.localdate(link.expires_at) > calendar(sent).end
+
+
+def test_client_reads_which_option_can_still_be_accepted(deal):
+    deal.price().publish().accept(1, "B")
+    save(deal.option("B"), deal.user, lambda plan: with_memory(plan, 768))
+    deal.price().publish()
+    assert "has already been ordered" not in deal.client_page().text
+    assert "Version 2 has not been accepted" in deal.text("plan-proposal")
+
+    deal.mark_ordered("B")
+
+    assert "Option B has already been ordered" in deal.client_page().text
