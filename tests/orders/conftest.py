@@ -1,10 +1,17 @@
+import os
 from datetime import UTC, datetime, time
 
 import pytest
 import time_machine
 
 from tests.orders.deal import Deal, two_options
+from tests.second_week.action_counts import ActionCounts
 from tests.support.clock import TODAY
+
+
+def pytest_configure(config):
+    if os.environ.get("TEST_ORDERS"):
+        config.pluginmanager.register(ActionCounts())
 
 
 @pytest.fixture(autouse=True)

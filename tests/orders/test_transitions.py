@@ -2,7 +2,7 @@
 
 To run 2,000 sequences, and list how often each transition succeeded:
 
-    TEST_ORDERS=2000 .venv/bin/pytest -n auto -rP tests/orders/test_transitions.py
+    TEST_ORDERS=2000 .venv/bin/pytest -n auto tests/orders/test_transitions.py
 """
 
 import os
@@ -15,13 +15,14 @@ from hypothesis.stateful import run_state_machine_as_test
 
 from planner.models import Team
 from tests.orders.machine import KINDS, OrderMachine
+from tests.second_week.action_counts import PROPERTY
 
-SEEDS = (1, 2)
-SEQUENCES = int(os.environ.get("TEST_ORDERS", "16"))
+SEQUENCES = int(os.environ.get("TEST_ORDERS", "20"))
+PER_SEED = 10 if SEQUENCES < 100 else 50
 
 
-@pytest.mark.parametrize("number", SEEDS)
-def test_order_follows_the_model(number, team, alice, clock):
+@pytest.mark.parametrize("number", range(SEQUENCES // PER_SEED))
+def test_order_follows_the_model(number, team, alice, clock, record_property):
     other_team = Team.objects.create(name="Operations")
     other_team.memberships.create(user=alice, role="owner")
     projects = {kind: create(team, alice) for kind, create in KINDS.items()}
@@ -31,12 +32,11 @@ def test_order_follows_the_model(number, team, alice, clock):
     run_state_machine_as_test(
         seed(number)(lambda: machine()),
         settings=settings(
-            max_examples=SEQUENCES // len(SEEDS),
+            max_examples=PER_SEED,
             stateful_step_count=14,
             phases=[Phase.generate],  # Shrinking would take minutes.
             suppress_health_check=list(HealthCheck),
         ),
     )
 
-    for name, count in sorted(counts.items()):
-        print(f"{count:6} {name}")  # noqa: T201
+    record_property(PROPERTY, dict(counts))

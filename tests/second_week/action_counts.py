@@ -33,7 +33,7 @@ class ActionCounts:
             session.exitstatus = pytest.ExitCode.TESTS_FAILED
 
     def pytest_terminal_summary(self, terminalreporter):
-        terminalreporter.section(f"Completed actions in {self.years} years")
+        terminalreporter.section(f"Completed actions in {self.years} seeded runs")
         for test, counts in sorted(self.counts_by_test.items()):
             terminalreporter.line(test)
             for name, count in sorted(counts.items()):
