@@ -35,6 +35,9 @@ KINDS = {
 MAX_OPTIONS = 3
 PICKS = st.integers(0, 5)  # selects among the options or the versions
 STALE = st.sampled_from([False, False, True])  # whether to try an action that is not allowed
+READ = "read all pages"
+CHANGE_CLIENT = "change the client and undo that"
+BLOCK = "block the chosen design and undo that"
 MARKS = ("ordered_at", "in_operation_at", "closed_at")
 CHOICE = ("chosen", "accepted", "accepted_at")
 
@@ -59,6 +62,7 @@ class OrderMachine(RuleBasedStateMachine):
         self.clock, self.counts = clock, counts
         self.model, self.versions, self.delays = Model(), [], 0
         self.has_changed = self.has_later_project = self.has_outdated_link = False
+        self.steps = []  # the names of the actions that were allowed
         self.transaction = transaction.atomic()
         self.transaction.__enter__()
 
@@ -103,6 +107,7 @@ class OrderMachine(RuleBasedStateMachine):
         action()
         assert (stored_rows() != before) == bool(is_allowed), f"{name} in {self.model}"
         self.counts[name if is_allowed else f"{name} (refused)"] += 1
+        self.steps += [name] if is_allowed else []
         self.has_changed = True
         return is_allowed
 
@@ -272,6 +277,7 @@ class OrderMachine(RuleBasedStateMachine):
             self.model.is_closed = closes
 
     @precondition(lambda self: self.model.chosen and not self.is_running)
+    @precondition(lambda self: CHANGE_CLIENT not in self.steps[-3:])
     @rule()
     def change_client_and_undo(self):
         def change_and_undo():
@@ -286,10 +292,11 @@ class OrderMachine(RuleBasedStateMachine):
             assert current_status(option).stage == "draft"
             undo_save(row=option, by=self.user, number=option.version)
 
-        self.attempt("change the client and undo that", change_and_undo, is_allowed=True)
+        self.attempt(CHANGE_CLIENT, change_and_undo, is_allowed=True)
 
     @precondition(lambda self: self.model.chosen and not (self.is_running or self.has_clusters))
     @precondition(lambda self: not (self.model.is_closed or "operation" in self.model.marks))
+    @precondition(lambda self: BLOCK not in self.steps[-3:])
     @rule()
     def block_design_and_undo(self):
         def block_and_undo():
@@ -298,7 +305,7 @@ class OrderMachine(RuleBasedStateMachine):
             assert "Blocked" in self.deal.line(key)
             undo_save(row=option, by=self.user, number=option.version)
 
-        self.attempt("block the chosen design and undo that", block_and_undo, is_allowed=True)
+        self.attempt(BLOCK, block_and_undo, is_allowed=True)
 
     @precondition(lambda self: self.model.chosen and not self.has_later_project)
     @rule(moves=st.booleans())
@@ -314,7 +321,7 @@ class OrderMachine(RuleBasedStateMachine):
         name = "change the team" if moves else "delete and restore"
         self.attempt(name, move if moves else delete_and_restore, is_allowed=True)
 
-    @precondition(lambda self: self.versions or self.model.marks)
+    @precondition(lambda self: (self.versions or self.model.marks) and self.steps[-1] != READ)
     @rule()
     def read_pages(self):
         """The pages are slow, so they are read only at some points of a sequence."""
@@ -322,7 +329,8 @@ class OrderMachine(RuleBasedStateMachine):
         if self.versions and not self.has_outdated_link:
             pages.check_client_page(self)
         pages.check_guest_pages(self)
-        self.counts["read all pages"] += 1
+        self.counts[READ] += 1
+        self.steps.append(READ)
 
     @invariant()
     def records_match_the_model(self):

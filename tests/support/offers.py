@@ -29,7 +29,7 @@ def offer_for(plans, **changes):
         vat_percent=19,
         day_rate_cents=124_000,
         provider=schema.Provider(name="Fabrikam IT", contacts=(schema.Contact(name="Marta Lind"),)),
-        options=options if len(plans) > 1 else (),
+        options=() if list(plans) == ["A"] else options,
     )
     offer = complete_offer(offer, plans, TODAY, LANGUAGES["en"].texts)
     prices = tuple(
