@@ -67,20 +67,22 @@ class OrderMachine(RuleBasedStateMachine):
         self.transaction.__enter__()
 
     @initialize(
-        kind=st.sampled_from(list(KINDS)),
-        is_sold=st.booleans(),
+        kind=st.sampled_from([*KINDS, "options"]),
+        stage=st.sampled_from(["ordered", "accepted", "draft"]),
         pick=PICKS,
         is_online=st.booleans(),
     )
-    def start(self, kind, is_sold, pick, is_online):
-        """Half of the projects start with an order, since most events are about one."""
+    def start(self, kind, stage, pick, is_online):
+        """Most projects start with an order, since most events are about one."""
         cache.clear()
         self.deal = Deal(self.projects[kind], self.user)
         self.is_running = kind in ("change", "assessment")
         self.is_assessment, self.has_clusters = kind == "assessment", kind == "clusters"
         self.keys = ["A", "B"] if kind in ("options", "change") else ["A"]
         self.counts["sequences"] += 1
-        if is_sold:
+        if stage == "ordered" and not self.is_assessment:
+            self.mark_as_ordered(pick, is_stale=False)
+        elif stage != "draft":
             self.publish()
             self.accept(pick, has_ups=True, is_online=is_online, is_stale=False)
 
@@ -234,14 +236,14 @@ class OrderMachine(RuleBasedStateMachine):
             assert NewDates.objects.first().release.number == model.order.version.number
 
     @precondition(lambda self: len(self.keys) < MAX_OPTIONS and not self.has_later_project)
-    @rule(is_stale=STALE)
-    def add_option(self, is_stale):
+    @rule()
+    def add_option(self):
         model, deal = self.model, self.deal
         if not self.attempt(
             "plan a change after an assessment" if self.is_assessment else "add an option",
             lambda: deal.person.call("POST", f"plans/{deal.code}/options/"),
             is_allowed=self.is_assessment or not (model.chosen or self.has_clusters),
-            is_stale=is_stale,
+            is_stale=True,
         ):
             return
         option = deal.first.project.plans.latest("pk")

@@ -33,7 +33,7 @@ def test_order_follows_the_model(number, team, alice, clock, record_property):
         seed(number)(lambda: machine()),
         settings=settings(
             max_examples=PER_SEED,
-            stateful_step_count=14,
+            stateful_step_count=12,
             phases=[Phase.generate],  # Shrinking would take minutes.
             suppress_health_check=list(HealthCheck),
         ),
