@@ -102,9 +102,13 @@ class Order:
         return dict(self.get("plan-documents-progress").context["milestones"])
 
     @property
+    def unsent_dates(self):
+        return self.get("plan-documents-order").context.get("unsent_dates")
+
+    @property
     def moves(self):
-        """Return what Send offers to send, by name."""
-        unsent = self.get("plan-proposal-send").context["unsent_dates"]
+        """Return what the Order page offers to send, by name."""
+        unsent = self.unsent_dates
         return {move.name: move for move in unsent.moves} if unsent else {}
 
     @property

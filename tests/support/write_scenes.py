@@ -173,7 +173,7 @@ class Scene:
         The form is read as if the client had not accepted any option yet.
         """
         with undone():
-            Project.objects.update(accepted=None)
+            Project.objects.update(accepted=None, chosen=None)
             return self._form("plan-wizard", "project")
 
     @cached_property
@@ -183,7 +183,7 @@ class Scene:
     @cached_property
     def dates_form(self):
         with undone():
-            page = self.colleague.browser.get(self.page("plan-proposal-send").path)
+            page = self.colleague.browser.get(self.page("plan-documents-order").path)
         return form_data(page, "new-dates")
 
     @cached_property
