@@ -1,4 +1,4 @@
-"""A program that adds an option to a closed project learns that Today may be out of date."""
+"""A program cannot add an option to a closed project whose Today may be out of date."""
 
 import pytest
 
@@ -7,10 +7,11 @@ from tests.web.plan.test_unconfirmed_work import closed_upgrade
 pytestmark = pytest.mark.django_db
 
 
-@pytest.mark.parametrize(("steps", "is_warned"), [(1, True), (0, False)])
-def test_new_option_warns_of_recorded_work(ask, team, alice, steps, is_warned):
+@pytest.mark.parametrize(("steps", "status"), [(1, 409), (0, 201)])
+def test_new_option_is_refused_after_recorded_work(ask, team, alice, steps, status):
     today = closed_upgrade(team, alice, is_sold=False, steps=steps).running_plan
 
     response = ask(alice, "POST", f"plans/{today.code}/options/", {})
 
-    assert (response.status_code, "Warning" in response) == (201, is_warned)
+    assert response.status_code == status
+    assert today.other_plans.count() == (2 if status == 201 else 1)

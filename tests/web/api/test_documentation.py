@@ -9,11 +9,11 @@ from pathlib import Path
 import pytest
 
 from planner import plan_json
-from planner.models import Project
 from planner.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan
+from planner.services.projects.stages import enter_stage
 from tests.support.builders import EXAMPLES
 
 PAGE = Path(__file__).parents[3] / "docs/api.md"
@@ -35,7 +35,7 @@ def test_api_documentation_examples_run_against_live_server(
     plan = replace(plan, client=Client(name="Fabrikam"))
     row = create_plan(team=team, plan=plan, by=alice)
     rejected = add_option(row=row, by=alice)
-    Project.objects.filter(pk=row.project_id).update(accepted=row)
+    enter_stage(row=row, stage="ordered", by=alice)
     _, token = create_token(user=alice, name="Test", scope="write", days=1)
     monkeypatch.setenv("TOKEN", token)
 

@@ -6,7 +6,7 @@ import pytest
 
 from planner.core.pending_purchases import has_pending_purchases
 from planner.services.plans.saving import create_plan
-from planner.web.api.plans import MARKS_IGNORED, WORK_RECORDED
+from planner.web.api.plans import MARKS_IN_TODAY, WORK_RECORDED
 from tests.support.projects import plans_of, reloaded
 from tests.support.purchases import ordered
 from tests.support.running import running_cluster
@@ -44,16 +44,16 @@ def refused_places(response):
 
 @pytest.mark.parametrize("query", ["", "?design=true"])
 @pytest.mark.parametrize("earlier", [[], ["offer/"], ["options/", "offer/"]], ids=str)
-def test_today_keeps_its_role_and_reports_ignored_marks(row, send, earlier, query):
+def test_today_keeps_its_role_and_refuses_purchase_marks(row, send, earlier, query):
     for path in earlier:
         send(row, "POST", path)
     plans = plans_of(row)
 
     response = send(row, "PATCH", query, MEMORY)
 
-    assert response.json()["is_today"]
-    assert MARKS_IGNORED in response["Warning"]
-    assert not has_pending_purchases(reloaded(row).document)
+    assert response.status_code == 422
+    assert MARKS_IN_TODAY in response.text
+    assert (reloaded(row).is_today, reloaded(row).version) == (True, row.version)
     assert plans_of(row) == plans
 
 
@@ -115,8 +115,9 @@ def test_server_marked_as_new_in_an_option_is_ordered(row, send):
 def test_guest_cannot_change_the_teams_proposal(row, send, ask, mallory):
     row.guests.create(user=mallory, role="editor")
     offer = send(row, "POST", "offer/").json()
+    correction = {"nodes": {"HD-HV2": {"memory_gib": 512}}}
 
-    response = ask(mallory, "PATCH", f"plans/{row.code}/", MEMORY, **{"If-Match": '"2"'})
+    response = ask(mallory, "PATCH", f"plans/{row.code}/", correction, **{"If-Match": '"2"'})
 
     assert response.status_code == 200
     assert send(row, "GET", "offer/").json() == offer
@@ -166,6 +167,10 @@ def test_only_the_purchases_of_an_option_count_as_finished_work(row, send, patch
 
     response = send(row, "PATCH", body=patch)
 
-    assert response.json()["is_today"]
-    assert (WORK_RECORDED if is_recorded else MARKS_IGNORED) in response["Warning"]
+    if is_recorded:
+        assert WORK_RECORDED in response["Warning"]
+    else:
+        assert (response.status_code, reloaded(row).version) == (422, row.version)
+        assert MARKS_IN_TODAY in response.text
+    assert reloaded(row).is_today
     assert not has_pending_purchases(reloaded(row).document)

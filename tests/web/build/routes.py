@@ -16,6 +16,7 @@ ROUTES = {
     "plan-documents-order-workbook": plan(READ),
     "plan-documents-delivery": plan(None, EDIT, guests=False),
     "plan-documents-dates": plan(None, RELEASE, guests=False),
+    "plan-documents-dates-pdf": plan(None, READ, guests=False),
     "plan-json": plan(READ),
     "plan-registers": plan(READ),
     "plan-documents-progress": plan(READ, EDIT, posted=200),

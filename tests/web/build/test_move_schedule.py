@@ -6,12 +6,13 @@ from dataclasses import replace
 import pytest
 
 from planner.importers.vms.files import read_inventory
+from planner.offers.schedule import calendar
 from planner.offers.schema import Offer
 from planner.schema import MaintenanceWindow, MigrationChoices, OwnWork, Vm, VmDisk
 from planner.services.documents.exports import export_key
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option, options_of
-from planner.services.offers.released import released_calendar
+from planner.services.offers.released import released_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
@@ -87,7 +88,7 @@ def test_option_migrates_imported_vms_on_dates_that_client_was_promised(web, tea
         page = open_page(web, row)
         assert (days_of(page), page.context["warnings"]) == (promised[row], [])
 
-    late = released_calendar(first).end + datetime.timedelta(days=1)
+    late = calendar(released_offer(first)).end + datetime.timedelta(days=1)
     window = MaintenanceWindow(days=("saturday",), hours=8, first_day=late.isoformat())
     first.refresh_from_db()
     delayed = replace(snapshot(first), work=OwnWork(window=window))

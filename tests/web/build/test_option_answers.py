@@ -8,16 +8,18 @@ from planner.change_plan import change_plan
 from planner.core.guessed_hardware import guessed_topics
 from planner.core.stored_baseline import starts_from
 from planner.designer import planned_changes
-from planner.models import Guest, Project, Question
+from planner.models import Guest, Question
 from planner.recommendation import recommend
 from planner.rules import check
 from planner.services import client_questions
+from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.question_list import form_topics
 from tests.support.builders import example
 from tests.support.pages import form_data
+from tests.support.projects import accept, release, reloaded
 from tests.web.wizard.pages import browser_of
 
 ANSWERS = {
@@ -113,8 +115,10 @@ def test_answer_that_equals_the_guess_settles_it_in_today(web, option):
     assert all("memory" not in guessed_topics(plan) for plan in plans(option))
 
 
-def test_accepted_option_receives_its_own_answer(web, option):
-    Project.objects.filter(pk=option.project_id).update(accepted=option)
+def test_accepted_option_receives_its_own_answer(web, option, alice):
+    create_first_offer(row=option.proposal_plan, by=alice)
+    accept(release(reloaded(option).proposal_plan, alice), alice, "A")
+    assert reloaded(option).project.chosen == option
 
     answer(web, open_question(web, option, "domain"))
 

@@ -106,7 +106,7 @@ def test_late_delivery_of_a_changed_order_leads_to_a_new_version(web, team, alic
     page = submit(page, "Save date", delivery_on=late_day(page))
 
     assert "Publish the new dates" not in page.texts("//main//button")
-    assert page.follow("Send a new version").step == "send"
+    assert page.follow("agree on a new version").step == "send"
 
 
 def test_new_version_names_the_day_of_the_order_that_it_replaces(web, team, alice):

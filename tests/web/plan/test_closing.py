@@ -18,6 +18,7 @@ from planner.services.offers.storing import current_offer, read_offer, save_offe
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import plan_change
 from planner.services.proposal_links import ensure_client_link
+from tests.support.orders import Order
 from tests.support.projects import a_running_project, accept, current_status, release, reloaded
 from tests.support.stages import summaries
 from tests.web.wizard.pages import browser_of, plan_empty_change, press, visit
@@ -97,14 +98,18 @@ def test_closed_project_takes_no_stage_or_order(web, row, sent):
     assert current_status(row).stage == "sent"
 
 
+@pytest.mark.usefixtures("stub_proposal_pdf")
 @pytest.mark.parametrize("event", ["accepted", "question", "new proposal"])
-def test_reply_or_new_proposal_reopens_a_project(web, row, sent, alice, event):
+def test_reply_or_new_proposal_reopens_a_project(web, row, alice, event):
+    order = Order(row, alice).publish()
     close(web, row)
+    assert listed(web)[1] == "Closed"
 
     if event == "new proposal":
-        release(reloaded(row), alice)
+        order.revise(discount_percent=5)
+        order.publish()
     else:
-        reply(sent, alice, event)
+        reply(order.version, alice, event)
 
     assert listed(web)[1] != "Closed"
     assert "Close project" in overview(web, row).text

@@ -80,8 +80,8 @@ def test_failed_report_is_open_work(web, team, alice):
     assert len(question.texts(OPEN_WORK)) == 1
 
 
-def test_day_may_precede_the_plan_and_its_proposal(web, team, alice):
-    row = job_at("accepted", team, alice)
+def test_day_may_precede_the_plan_if_no_proposal_was_accepted(web, team, alice):
+    row = job_at("design", team, alice)
     day = timezone.localdate() - datetime.timedelta(days=400)
 
     page = go_live(web, row, day=day.isoformat())
@@ -200,23 +200,16 @@ def test_plan_goes_into_operation_only_through_sign_off(web, team, alice):
         assert current_status(row).stage == "draft"
 
 
-def test_page_warns_before_an_unbuilt_option_displaces_the_built_one(web, team, alice):
-    first = job_at("design", team, alice)
-    complete_steps(add_option(row=first, by=alice), alice, slice(20))
-
-    for route in ("plan-documents-order", "plan-handover"):
-        assert "option B has more completed steps" in main_text(open_page(web, route, first))
-
-
 def test_former_clients_project_keeps_its_option_and_its_day(web, team, alice):
     first = job_at("design", team, alice)
     day = timezone.localdate() - datetime.timedelta(days=40)
-    go_live(web, add_option(row=first, by=alice), day=day.isoformat())
+    second = add_option(row=first, by=alice)
+    go_live(web, second, day=day.isoformat())
 
     def for_wingtip(plan):
         return replace(plan, client=replace(plan.client, name="Wingtip"))
 
-    save(first, alice, for_wingtip, client_change="different")
+    save(second, alice, for_wingtip, client_change="different")
     former = split_plan(row=reloaded(first), by=alice)
 
     stages = {letter: stage_of(row) for letter, row in plans_of(former).items()}

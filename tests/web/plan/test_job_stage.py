@@ -207,7 +207,7 @@ def test_option_that_was_never_built_needs_nothing(web, team, alice):
         assert "before the handover" not in text, route
         assert "to answer before" not in text, route
         assert "has been built" not in text, route
-    assert open_page(web, "plan", other).texts("//h1") == ["Continue working in Today"]
+    assert open_page(web, "plan", other).texts("//h1") == ["Continue working in option A"]
 
 
 def test_guests_pages_and_fixes_are_the_same_at_every_stage_of_the_sale(team, alice):
@@ -287,7 +287,6 @@ def test_option_that_was_not_built_never_goes_into_operation(web, team, alice, d
     built = add_option(row=unbuilt, by=alice)
     complete_steps(unbuilt, alice, slice(desk_checks))
     complete_steps(built, alice)
-    assert open_page(web, "plan", unbuilt).follow("Open the sign-off").row == built
 
     go_live(web, built)
     web.post(reverse("plan-change", args=[unbuilt.code]), {"planned": "other"})

@@ -11,7 +11,7 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.models import Guest, Plan as PlanRow, Project
+from planner.models import Guest, Order, Plan as PlanRow
 from planner.offers.schema import Price
 from planner.rules import pack_version
 from planner.schema import Client
@@ -112,7 +112,7 @@ def test_option_that_client_did_not_choose_is_read_only_but_proposal_stays_edita
     assert web.get(reverse("plan-proposal", args=[first.code])).context["editable"]
     refused = web.post(reverse("plan-undo", args=[first.code]), {"version": 2})
     assert refused.status_code == 404
-    assert "The client accepted another option" in refused.text
+    assert "Another option was chosen" in refused.text
     assert web.get(reverse("plan-delete", args=[first.code])).status_code == 200
 
 
@@ -125,7 +125,7 @@ def test_option_that_client_did_not_choose_links_to_accepted_option_except_for_g
     step = sign_in(alice).get(page_of(project["A"])).context["next"]
     assert (step.title, step.url) == ("Continue working in option B", page_of(project["B"]))
     theirs = sign_in(mallory).get(page_of(project["A"])).context["next"]
-    assert (theirs.title, theirs.url) == ("The client accepted another option", "")
+    assert (theirs.title, theirs.url) == ("Another option was chosen", "")
 
 
 def test_ordering_and_building_accepted_option_advances_stage_of_whole_project(
@@ -152,7 +152,7 @@ def test_marking_project_accepted_requires_selecting_option(sign_in, alice, proj
     assert order_form in web.get(page_of(project["A"])).text
     assert web.get(order_form).text.count('name="option"') == 2
     refused = web.post(mark, {"stage": "accepted"}, follow=True)
-    assert "The stage was not changed. Select the option that the client accepted." in refused.text
+    assert "Select the option that the client accepted." in refused.text
     assert (current_status(project["A"]).stage, plans_of(project["A"])["A"].project.accepted) == (
         "sent",
         None,
@@ -199,7 +199,7 @@ def test_search_leads_to_accepted_option_unless_only_another_one_matches(sign_in
     )
 
     assert by_title.context["plans"] == [project["B"]]
-    assert "Option B accepted" in by_title.text
+    assert "Option B chosen" in by_title.text
     assert [term.plan for term, _ in in_both.context["terms"]] == [project["B"]]
     assert "Option A not chosen" in in_a.text
 
@@ -209,9 +209,11 @@ def test_accepted_option_can_be_selected_later_for_project_marked_accepted_witho
 ):
     """Earlier versions of the app did not record which option the client accepted."""
     web, mark = sign_in(alice), reverse("plan-stage", args=[project["A"].code])
-    release(project["A"], alice)
+    version = release(project["A"], alice)
     accepted_at = timezone.now()
-    Project.objects.update(accepted_at=accepted_at)
+    version.plan.project.orders.create(
+        source=Order.Source.BY_HAND, release=version, at=accepted_at, day=timezone.localdate()
+    )
 
     step = web.get(page_of(project["A"])).context["next"]
     assert step.title == "Record which option the client accepted"

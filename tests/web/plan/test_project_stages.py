@@ -13,14 +13,16 @@ from planner.designer.questions.answers import Answers
 from planner.designer.stages.vms import vm_row
 from planner.documents.build_progress import ONCE, step_progress
 from planner.models import ClientReply, Plan as PlanRow
+from planner.offers.schedule import calendar
 from planner.services import releases, sharing
 from planner.services.build_records import mark_tasks_complete
 from planner.services.offers.drafts import draft
-from planner.services.offers.released import released_calendar
+from planner.services.offers.released import released_offer
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import snapshot
+from planner.services.projects.stages import MOVED_ON
 from planner.services.projects.status import STAGES
 from planner.services.releases import release_plan, withdraw_release
 from tests.support.builders import example
@@ -145,7 +147,7 @@ def test_project_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_o
     acceptance = texts(history, "//tr[@data-kind='reply']")[0]
     assert "Karen Alder (CFO)" in acceptance
     assert "Accepted version 1 of the client proposal" in acceptance
-    dates = released_calendar(row)
+    dates = calendar(released_offer(row))
     arrives = f"{dates.delivery.end:%-d %B %Y}"
     order = (
         f"Place the order by {dates.order_by:%-d %B %Y} so that everything arrives by {arrives}."
@@ -259,10 +261,7 @@ def test_published_proposal_needs_its_acceptance_before_later_stages(web, comple
     Order(complete, alice).publish()
 
     for sent in ({"stage": "ordered"}, {"undo": "ordered"}):
-        assert (
-            "Your change was not applied because the plan has already moved to a different stage."
-            in mark(web, complete, **sent).text
-        )
+        assert MOVED_ON in mark(web, complete, **sent).text
     sign_off = web.post(reverse("plan-handover", args=[complete.code]), follow=True)
     assert "once the client has accepted" in sign_off.text
     assert mark(web, complete, stage="built").status_code == 404

@@ -117,7 +117,7 @@ def test_publishing_for_the_build_is_no_acceptance_by_the_client(web, team, alic
 
     publish_plan(row, alice)
 
-    assert marks(web, row)["proposal"] == "passed"
+    assert marks(web, row)["proposal"] == "current"
 
 
 def test_build_has_a_tick_only_while_no_step_is_open(web, alice, sound):
@@ -304,28 +304,31 @@ def mark_ordered(web, row):
     return submit(open_page(web, "plan-documents-order", row), "Mark as ordered")
 
 
-def test_order_is_no_acceptance_and_tells_the_guest_of_another_option_nothing(web, alice, sound):
+def test_order_is_no_acceptance_and_guest_learns_only_that_an_option_was_chosen(web, alice, sound):
     other = add_option(row=sound, by=alice)
     guest = editing_guest(sound)
-    before = main_text(open_page(guest, "plan", sound))
 
     mark_ordered(web, other)
 
     assert reloaded(sound).project.accepted is None
-    assert main_text(open_page(guest, "plan", sound)) == before
+    text = main_text(open_page(guest, "plan", sound)).lower()
+    assert "another option was chosen" in text
+    assert not [word for word in ("option b", "ordered", "accepted") if word in text]
 
 
 def test_tick_for_the_order_stays_with_the_option_that_was_ordered(web, alice, sound):
-    mark_ordered(web, sound)
-    other = add_option(row=reloaded(sound), by=alice)
-    assert header_marks(open_page(web, "plan", other))["order"] == "passed"
+    other = add_option(row=sound, by=alice)
 
-    Order(other, alice).accept()
+    def ticked():
+        shown = {row: header_marks(open_page(web, "plan", row)) for row in (sound, other)}
+        return [row for row in shown if shown[row]["order"] == "done"]
 
-    assert marks(web, other)["order"] == "current"
-    assert "Option A was marked as ordered" in open_page(web, "plan-documents-order", other).text
+    page = mark_ordered(web, sound)
+    assert ticked() == [sound]
+
+    submit(page, "Undo")
     mark_ordered(web, other)
-    assert marks(web, other)["order"] == "done"
+    assert ticked() == [other]
 
 
 def test_closing_a_project_does_not_answer_its_questions(web, team, alice):

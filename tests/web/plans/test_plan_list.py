@@ -18,6 +18,7 @@ from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.offers.value import OfferValue
 from planner.services.plans.saving import create_plan, save_plan
+from planner.services.projects.stages import enter_stage
 from planner.web.plans import plan_lines
 from tests.support.builders import a_plan, example
 from tests.support.projects import a_bare_project, a_project, accept, release
@@ -289,7 +290,7 @@ def test_price_stays_that_of_accepted_option_when_proposal_is_revised(web, team,
         accept(release(first, alice), alice, "B")
         release(first, alice)
     else:
-        Project.objects.filter(pk=first.project_id).update(accepted=second)
+        enter_stage(row=second, stage="ordered", by=alice)
 
     ((_, _, (line,)),) = web.get(reverse("plans")).context["groups"]
 

@@ -24,8 +24,6 @@ ROUTES = {
     "plan-proposal-send-answer": plan(None, APPROVE, posted=200, mine=True),
     "plan-proposal-send-waves": plan(None, EDIT, guests=False),
     "plan-proposal-send-release": plan(None, RELEASE, guests=False),
-    "plan-proposal-send-dates": plan(None, RELEASE, guests=False),
-    "plan-proposal-send-dates-pdf": plan(None, READ, guests=False),
     "plan-proposal-send-pdf": plan(READ, guests=False),
     "plan-proposal-send-withdraw": plan(RELEASE, RELEASE, posted=200, guests=False),
     "plan-proposal-send-withdraw-plan": plan(RELEASE, RELEASE, posted=200),

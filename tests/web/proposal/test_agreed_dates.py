@@ -9,10 +9,11 @@ from django.urls import reverse
 from planner.models import Release
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import first_option
-from planner.services.offers.released import released_offer
+from planner.services.offers.released import offer_in, released_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
+from planner.services.proposal_links import versions_of
 from planner.services.sharing import create_link
 from planner.services.worker import run_batch
 from planner.web.proposal.send_page import Proposal
@@ -71,13 +72,15 @@ def test_revisions_keep_the_accepted_start_until_another_is_entered(project, ali
         with on(day):
             project.revise(title=f"Revised on {day}")
             project.publish()
-            offer = released_offer(project.row)
+            offer = offer_in(versions_of(project.row).open)
             assert (offer.start_on, offer.valid_until) == ("2027-02-01", valid_until)
             assert wave_days(project.row) == accepted
 
     with on("2027-03-31"):
         project.revise(start_on="2027-06-07")
         project.publish()
+        assert wave_days(project.row) == accepted
+        accept(versions_of(project.row).open, alice, "A")
     assert wave_days(project.row)[0] > "2027-06-07"
 
 

@@ -13,7 +13,7 @@ from planner.importers.vms.files import read_inventory
 from planner.importers.vms.inventory import SourceHost
 from planner.offers.move_costs import OFFERED
 from planner.offers.prices import total
-from planner.services.moves import change_settings, stored_move
+from planner.services.moves import change_settings
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.prices import list_digest, save_price_list
@@ -210,7 +210,7 @@ def test_cost_in_other_currency_is_ignored_but_not_deleted(web, priced):
     web.post(f"{url}costs/", form_data(page))
 
     assert "VMware Cloud Foundation has not been priced for terms of 1, 3 and 5 years" in page.text
-    assert stored_move(priced).settings.costs.prices["vcf"].currency == "USD"
+    assert read_offer(current_offer(priced)).comparison.prices["vcf"].currency == "USD"
 
 
 def offered_in(page):

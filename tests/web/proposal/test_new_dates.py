@@ -219,9 +219,9 @@ def test_paper_order_gets_one_page_and_no_link(draft):
 
     order.send("The array is on back order.")
 
-    order.web.post(order.url("plan-proposal-send-dates-pdf"))
+    order.web.post(order.url("plan-documents-dates-pdf"))
     run_batch()
-    response = order.web.post(order.url("plan-proposal-send-dates-pdf"), follow=True)
+    response = order.web.post(order.url("plan-documents-dates-pdf"), follow=True)
     (page,) = pypdf.PdfReader(io.BytesIO(response.content)).pages
     text = " ".join(page.extract_text().split())
     assert "The array is on back order." in text
@@ -319,8 +319,8 @@ def test_new_start_and_durations_apply_once_they_are_sent(order):
 
 def test_stale_form_and_second_click_send_nothing(order):
     order.enter(delivery_on=LATE)
-    web, url = order.web, order.url("plan-proposal-send-dates")
-    stale = form_data(order.get("plan-proposal-send"), "new-dates")
+    web, url = order.web, order.url("plan-documents-dates")
+    stale = form_data(order.get("plan-documents-order"), "new-dates")
     order.enter(delivery_on=LATE + WEEK)
 
     page = web.post(url, stale | {"note": "Back order"}, follow=True)
@@ -335,11 +335,11 @@ def test_stale_form_and_second_click_send_nothing(order):
 
 def test_progress_since_the_page_was_opened_makes_it_stale(order):
     order.enter(delivery_on=LATE)
-    form = form_data(order.get("plan-proposal-send"), "new-dates")
+    form = form_data(order.get("plan-documents-order"), "new-dates")
     with on("2027-06-01"):
         order.finish(*(task.key for task in tasks(order)[:2]))
 
-        order.web.post(order.url("plan-proposal-send-dates"), form)
+        order.web.post(order.url("plan-documents-dates"), form)
 
     assert order.version.new_dates.count() == 0
 
@@ -355,10 +355,10 @@ def test_expired_link_is_replaced_and_lasts_until_the_end(order):
 
 def test_closed_project_takes_no_dates_and_shows_no_warning(order, alice):
     order.enter(delivery_on=LATE, finish_by=LATE)
-    form = form_data(order.get("plan-proposal-send"), "new-dates")
+    form = form_data(order.get("plan-documents-order"), "new-dates")
     set_closed(row=reloaded(order.row), is_closed=True, by=alice)
 
-    order.web.post(order.url("plan-proposal-send-dates"), form)
+    order.web.post(order.url("plan-documents-dates"), form)
 
     assert (order.version.new_dates.count(), order.moves, order.warnings) == (0, {}, [])
     set_closed(row=reloaded(order.row), is_closed=False, by=alice)
@@ -398,7 +398,7 @@ def remarks(order):
 
 
 def test_date_that_cannot_be_used_gets_a_remark(draft):
-    draft.enter(delivery_on="2026-12-01")
+    draft.enter(delivery_on="2026-12-01", checked_day="2026-12-01")
     assert draft.milestones["Delivery due"] == "15 February 2027"
     assert "precedes the order" in remarks(draft)[0]
 
@@ -529,9 +529,8 @@ def test_undoing_the_acceptance_forgets_the_sent_dates(draft, alice):
 
     enter_stage(row=reloaded(order.row), stage="accepted", by=alice, undo=True)
 
-    page = order.get("plan-proposal-send").context
-    assert page["differences"]
-    assert page["sent_dates"] is None
+    assert order.get("plan-proposal-send").context["differences"]
+    assert not order.version.new_dates.exists()
 
 
 def test_waves_that_are_listed_by_month_can_be_sent(draft, monkeypatch):

@@ -51,7 +51,7 @@ def test_paper_order_reaches_the_accepted_order_and_the_order_list(row, record, 
     record()
 
     assert timezone.localdate(current_status(row).dates["accepted"]) == datetime.date(2027, 1, 8)
-    assert Release.objects.get().accepted_at == current_status(row).dates["accepted"]
+    assert Release.objects.get().order.at == current_status(row).dates["accepted"]
     assert added_items(web, row) == [("UPS", 3)]
     assert not web.get(reverse("plan-documents-order", args=[row.code])).context["unconfirmed"]
     page = web.get(reverse("plan-proposal", args=[row.code])).text
@@ -85,7 +85,7 @@ def test_order_may_be_signed_today_or_before_it_was_published(row, record, alice
         record(signed_on=day.isoformat())
 
         assert accepted_order(reloaded(row)).acceptance.day == day
-        assert Release.objects.get().accepted_at == current_status(row).dates["accepted"]
+        assert Release.objects.get().order.at == current_status(row).dates["accepted"]
         enter_stage(row=row, stage="accepted", by=alice, undo=True)
 
 

@@ -37,9 +37,10 @@ def _january():
 
 
 def order_stands(order):
-    """Return whether Send offers the new dates, and check that it says nothing to the contrary."""
+    """Return whether Order offers the new dates, and check that Send agrees."""
     send = order.get("plan-proposal-send").context
-    if send["unsent_dates"] is None:
+    assert send["has_unsent_dates"] == (order.unsent_dates is not None)
+    if not send["has_unsent_dates"]:
         assert send["differences"]
         return False
     assert send["corrections"].items == ()
@@ -127,7 +128,7 @@ def test_new_version_has_the_dates_that_were_sent(team, alice, job):
     with on(build[-1].ends_on + 9 * WEEK):
         warned = order.get("plan-proposal-edit-dates").text
         order.finish(*(task.key for task in build))
-        sent = order.get("plan-proposal-send").context["unsent_dates"].offer.published.work[key]
+        sent = order.unsent_dates.offer.published.work[key]
         order.send()
         order.revise(discount_percent=2)
         revised = offer_json.loads(order.publish().version.document).published.work[key]

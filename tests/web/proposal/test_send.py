@@ -348,7 +348,7 @@ def test_approval_urls_for_plan_and_proposal_each_approve_only_their_own_documen
     assert not approval.approvals(revision, {"A": 1, "B": 1})
 
     approval.request_review(row=row, by=alice, reviewers=[carol])
-    sent = {"seen": "1 A1 B1", "answer": "approved"}
+    sent = {"version": 1, "seen": "1 A1 B1", "answer": "approved"}
     sign_in(carol).post(f"{url}answer/", sent, follow=True)
     assert approval.approvals(revision, {"A": 1, "B": 1})
 
