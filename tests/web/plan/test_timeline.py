@@ -7,7 +7,7 @@ from planner.services import audit
 from planner.services.plans.undo import undo_save
 from planner.web.plan import history
 from tests.support.jobs import editing_guest, job_at, open_page
-from tests.support.orders import Order
+from tests.support.orders import WEEK, Order
 from tests.support.projects import a_running_project, reloaded, save, with_node
 from tests.support.stages import go_live, publish_plan, submit, upload_report
 from tests.web.wizard.pages import browser_of
@@ -28,7 +28,7 @@ def invite(row, by):
 def row(web, team, alice):
     row = job_at("ordered", team, alice)
     page = open_page(web, "plan-documents-order", row)
-    late = page.response.context["delivery"].end.replace(year=2039)
+    late = page.response.context["delivery"].end + 3 * WEEK
     submit(submit(page, "Save date", delivery_on=late.isoformat()), "Publish the new dates")
     invite(row, alice)
     save(row, alice, with_node("HV01", serial="CZ1"))

@@ -490,7 +490,7 @@ def test_pages_agree_from_the_editor_to_the_order(
     order = {"reply": "accepted", "is_order": "on", "name": "Jane Doe", "role": "CFO"}
     accepted = client.post(link, order | {"option": "A", "optional_items": "0"}, follow=True)
 
-    assert_says(text_of(accepted.text), "Optional item ordered: Spare")
+    assert_says(text_of(accepted.text), "Optional item: Spare")
     assert_says(read(url("proposal")), *price_table(bill), f" per month {bill.monthly:,}")
     for address in (row.get_absolute_url(), url("proposal-send"), url("proposal-costs")):
         assert_says(read(address))

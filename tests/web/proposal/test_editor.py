@@ -130,9 +130,8 @@ def test_accepted_order_keeps_its_price_while_design_and_draft_change(
     editor = web.get(f"{proposal_url}prices/")
     revised = web.post(proposal_url, form_data(editor) | {"day_rate": "2000"}, follow=True)
 
-    assert (
-        "The accepted order remains valid until you send a new version." in Html(revised.text).text
-    )
+    note = "The accepted order remains valid until the client accepts a new version."
+    assert note in Html(revised.text).text
     for code in (row.code, option.code):
         text = Html(web.get(f"/plans/{code}/proposal/").text).text
         assert f"accepted option B for EUR {price}" in text

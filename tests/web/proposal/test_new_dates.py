@@ -138,7 +138,7 @@ def test_second_delay_is_measured_from_the_sent_dates_and_can_be_taken_back(orde
 
     order.enter(delivery_on="")
     assert order.moves["Handover"].after == first.before
-    assert differences(order)
+    assert not differences(order)  # The supplier's date does not revise the order.
     order.send()
     assert_is_settled(order)
 

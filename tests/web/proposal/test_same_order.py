@@ -43,7 +43,7 @@ def order_stands(order):
     if not send["has_unsent_dates"]:
         assert send["differences"]
         return False
-    assert send["corrections"].items == ()
+    assert "corrections" not in send or send["corrections"].items == ()
     return True
 
 

@@ -202,7 +202,7 @@ def test_new_release_shows_changes_and_keeps_earlier_client_replies(
     assert f"The price has changed from {before} to {after}, excluding VAT." in news
     assert "The completion date has changed from " in news
     assert "Option B" not in news
-    assert "Proposal version 1 accepted : option B: Six servers Jane Doe (CFO)" in page
+    assert "Proposal version 1 accepted : option B Jane Doe (CFO)" in page
     assert "Is backup included?" in page
     assert "No, see page 8." in page
     assert "Accept proposal" in page
