@@ -52,8 +52,8 @@ def published_total_was_approved(week):
 
 
 def order_stands(week):
-    """Only a new version changes what was accepted, and when."""
-    if week.accepted_version and week.accepted_version == len(week.published_starts):
+    """Edits, work and passing time change neither what was accepted nor when."""
+    if week.accepted_version:
         order = accepted_order(reloaded(week.option))
         assert order, "The order is gone"
         agreed = (order.offer, order.key, order.acceptance)
@@ -82,8 +82,9 @@ def hardware_changes_only_if_asked(week):
 
 
 def agreed_start_stays(week):
-    """The tasks follow the published start, or else the entered one."""
-    if start := week.published_starts[-1] if week.published_starts else week.start:
+    """The tasks follow the accepted start, or else the published or the entered one."""
+    version = week.accepted_version or len(week.published_starts)
+    if start := week.published_starts[version - 1] if version else week.start:
         assert week.dates.start == start, f"The start moved from {start} to {week.dates.start}"
 
 

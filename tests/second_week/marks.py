@@ -18,10 +18,9 @@ def marks_agree_and_are_earned(week):
         for test in group.tasks
     }
     has_open_step = bool(week.board.open or week.board.page.xpath(OPEN_BOXES))
-    is_accepted = 0 < week.accepted_version == len(week.published_starts)
     is_accepted_for_use = week.report == "passed" and test_keys <= week.passed_tests
 
-    assert (shown["proposal"] == "done") == is_accepted
+    assert (shown["proposal"] == "done") == bool(week.accepted_version)
     assert (shown["order"] == "done") == week.is_ordered
     assert (shown["build"] == "done") == (not has_open_step)
     assert (shown["handover"] == "done") == (week.is_in_operation and is_accepted_for_use)

@@ -76,19 +76,15 @@ def publish_with_api(week, person):
 
 
 def accept(week, person):
-    """Let the client accept the newest version, either through a link or on paper."""
+    """Let the client accept the newest version, which puts its dates in force."""
     if week.accepted_version == len(week.published_starts):
         return
     yield
     release = Release.objects.latest("number")
-    if release.number == week.accepted_version:
+    if release.number == week.accepted_version or release.valid_until < timezone.localdate():
         return
-    if release.valid_until >= timezone.localdate() and week.choose(["link", "paper"]) == "link":
-        projects.accept(release, person.user, "A")
-        week.is_closed = False  # The client's answer revives the project.
-    elif person.post(week.url("plan-stage"), {"stage": "accepted", "option": "A"}).has_warning:
-        return
-    week.accepted_version, week.ordered_plan = release.number, week.plan
+    projects.accept(release, person.user, "A")
+    week.accepted_version, week.ordered_plan, week.planned_days = release.number, week.plan, {}
     if not week.is_start_new:
         week.start = week.published_starts[-1]
 
@@ -133,4 +129,4 @@ def _run_publishing_jobs(week):
         week.published_starts.append(start)
         week.look_at_dates()
         week.told_schedule = week.schedule
-        week.is_start_new, week.is_closed, week.planned_days = False, False, {}
+        week.is_start_new, week.planned_days = False, {}

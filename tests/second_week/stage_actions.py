@@ -11,28 +11,10 @@ ORDER, TESTS, SIGN_OFF = "plan-documents-order", "plan-documents-tests", "plan-h
 OPEN_BOXES = "//*[@id='ticks']//input[@name='done']/@value"
 
 
-def _press(week, person, route, name, value):
-    """Select a button if the page has it, and return whether the product took it."""
-    seen = week.board
-    buttons = person.open(week.url(route)).xpath(
-        f"//main//button[@name='{name}'][@value='{value}']"
-    )
-    if not buttons:
-        return False
-    yield
-    reply = person.submit(next(buttons[0].iterancestors("form")), {name: value})
-    assert not (reply.has_warning and week.board is seen), "The page refused its own button"
-    return not reply.has_warning
-
-
 def mark_ordered(week, person):
-    if (yield from _press(week, person, ORDER, "stage", "ordered")):
-        week.is_ordered = True
-
-
-def undo_ordered(week, person):
-    if (yield from _press(week, person, ORDER, "undo", "ordered")):
-        week.is_ordered = False
+    yield
+    assert person.post(week.url("plan-stage"), {"stage": "ordered"}) == (None, False)
+    week.is_ordered = True
 
 
 def finish_all_steps(week, person):

@@ -14,6 +14,9 @@ prints how often each action was completed. A run of 100 or more fails if one ne
 
 ``TEST_ROUNDS`` makes the weeks longer. A round has one action of Bob's and two of Alice's.
 
+The transitions of the order are tested in ``tests/orders/test_transitions.py``. A sale is here only
+for the prices and dates that it fixes.
+
 An action is a generator that takes the week and a person. It opens a page, yields once, and then
 submits the page and updates the week's record. It returns early if there is nothing to do, and
 fails if the product refuses what the record allows. To add one, give it a weight in a table below.
@@ -80,12 +83,9 @@ WITH_PROPOSAL = {
     sale.update_software: 10,
     sale.enter_prices: 2,
     sale.enter_start: 4,
-    sale.accept: 8,
 }
 WITH_ORDER = {sale.revise: 8, sale.accept: 6, sale.enter_start: 4, sale.publish_with_api: 4}
 ANY_YEAR = {
-    stages.mark_ordered: 20,
-    stages.undo_ordered: 10,
     stages.pass_tests: 10,
     stages.upload_report: 10,
     year.close_project: 10,

@@ -72,7 +72,7 @@ def enter_delivery(week, person):
 
 
 def send_new_dates(week, person):
-    url = week.url(week.choose([ORDER, "plan-proposal-send"]))
+    url = week.url(ORDER)
     seen, form = week.board, _new_dates_form(week, person, url)
     if form is None:
         return

@@ -13,6 +13,7 @@ from tests.second_week.order.pages import (
     read_price_rows,
 )
 from tests.second_week.order.sale_actions import send_dates_with_api
+from tests.second_week.stage_actions import ORDER
 from tests.web.wizard.pages import text_of
 
 
@@ -20,20 +21,22 @@ def details_leave_the_order_alone(year):
     """Nothing differs from the order, and moved dates can be sent, also after an undone change."""
     page = year.open(SEND)
     heading, text = text_of(page.find(".//h1")), text_of(page.find(".//main"))
-    offers_dates = page.get_element_by_id("new-dates", None) is not None
-    assert offers_dates == year.has_unsent_dates, f"Send says: {heading}"
+    assert _offers_dates(year) == year.has_unsent_dates, f"Send says: {heading}"
     assert "instead of" not in text, f"Send lists other quantities: {text}"
     if not year.has_unsent_dates:
         assert heading.endswith("has accepted"), f"Send urges a new version: {text}"
-    if not year.has_edited_dates:
-        assert "In this draft" not in text, f"Send finds a difference: {text}"
+    assert "In this draft" not in text, f"Send finds a difference: {text}"
 
 
 def real_change_needs_a_new_order(year):
     page = year.open(SEND)
     assert "In this draft" in text_of(page.find(".//main")), "Send finds no difference"
-    assert page.get_element_by_id("new-dates", None) is None, "Send offers new dates"
+    assert not _offers_dates(year), "Order offers new dates"
     assert send_dates_with_api(year).status_code == 409, "The API sent new dates"
+
+
+def _offers_dates(year):
+    return year.open(ORDER).get_element_by_id("new-dates", None) is not None
 
 
 def costs_stay_with_their_products(year):

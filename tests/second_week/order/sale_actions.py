@@ -38,7 +38,7 @@ def _publish(year, page):
 def accept(year):
     projects.accept(Release.objects.latest("number"), year.person.user, year.letter)
     year.is_accepted, year.accepted_models = True, set(year.models)
-    year.has_edited_dates = year.has_unsent_dates = False
+    year.has_unsent_dates = False
     for letter, items in year.items.items():
         year.items[letter] = Counter()
         for item, quantity in items.items():
@@ -49,16 +49,15 @@ def enter_late_delivery(year):
     """Enter a date that is later than any schedule in these projects assumes."""
     day = timezone.localdate() + timedelta(weeks=year.choose([20, 26]))
     year.save(year.open(ORDER).get_element_by_id("delivery"), {"delivery_on": day})
-    year.has_edited_dates = year.has_unsent_dates = True
+    year.has_unsent_dates = True
 
 
 def send_new_dates(year):
-    route = year.choose([ORDER, SEND, "API"])
-    if route == "API":
+    if year.choose(["page", "page", "API"]) == "API":
         response = send_dates_with_api(year)
         assert response.status_code == 204, response.text
     else:
-        form = year.open(route).get_element_by_id("new-dates", None)
+        form = year.open(ORDER).get_element_by_id("new-dates", None)
         assert form is not None, "The page does not offer to send the new dates"
         year.save(form, {"note": "We are running late."})
     year.has_unsent_dates = False

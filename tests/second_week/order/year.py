@@ -39,7 +39,6 @@ class OrderYear(Story):
         self.models = set()  # the plan and path of each model that was entered
         self.accepted_models = set()  # those of them that the accepted version names
         self.is_accepted = False
-        self.has_edited_dates = False  # since the last version
         self.has_unsent_dates = False
         self.real_change = None  # the edit that would undo it
         self.done_tasks = Counter()  # how many of each cluster's first tasks are finished
