@@ -188,7 +188,7 @@ WRITES = (
         "send new dates",
         "NewDates",
         {LATE: TEAM_EDITORS},
-        lambda s, _: s.page("plan-proposal-send-dates", **s.dates_form),
+        lambda s, _: s.page("plan-documents-dates", **s.dates_form),
         lambda s, _: s.rest("POST", "offer/dates/"),
     ),
     Write(

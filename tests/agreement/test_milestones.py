@@ -169,7 +169,7 @@ def test_milestones_and_installers_agree_before_and_after_a_late_delivery(job, t
 
     document = printed_plan(order)
     current = milestones_by_output(order, document)
-    assert_agree(current | {"Send": {"Handover": days(order.moves["Handover"].after)}}, TITLES)
+    assert_agree(current | {"Order": {"Handover": days(order.moves["Handover"].after)}}, TITLES)
     assert current["plan"]["Delivery due"]["ends_on"] == str(late)
     assert current["plan"]["Hardware order deadline"] == offered["plan"]["Hardware order deadline"]
     assert installers_by_output(order, document, proposal) == installers

@@ -23,12 +23,13 @@ from planner.core.paths import change_part
 from planner.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow, Revision, User
 from planner.offers.prices import total
+from planner.offers.schedule import calendar
 from planner.schema import Application, MaintenanceWindow, MigrationChoices
 from planner.services.documents.production import revision_content
 from planner.services.moves import change_settings, stored_move
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option
-from planner.services.offers.released import released_calendar
+from planner.services.offers.released import released_offer
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.comparison import compare_revisions
 from planner.services.plans.copying import duplicate_plan
@@ -102,9 +103,9 @@ def test_waves_that_somebody_relies_on_are_kept_without_a_revision(rows):
 @pytest.mark.parametrize("name", [name for name in PLANS if PLANS[name]["total"]])
 def test_totals_and_published_phases_are_kept(rows, ann, name):
     offer = draft_of(rows[name], ann).prepared.proposal.offer
-    dates = released_calendar(rows[name])
+    released = released_offer(rows[name])
 
-    phases = dates and [[str(phase.start), str(phase.end)] for phase in dates.phases]
+    phases = released and [[str(each.start), str(each.end)] for each in calendar(released).phases]
     assert (total(offer, name[-1]), phases) == (PLANS[name]["total"], PLANS[name]["phases"])
 
 

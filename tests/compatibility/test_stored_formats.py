@@ -3,7 +3,7 @@
 from planner.analysis.spare_lun import is_usual_omission
 from planner.core.host_devices import local_disk_device, local_drives
 from planner.models import ClientReply
-from planner.services.acceptance_answers import not_confirmed, order_details
+from planner.services.acceptance_answers import not_confirmed
 from planner.services.plans.summaries import undo_summary
 
 
@@ -24,7 +24,6 @@ def test_stored_acceptance_gives_option_order_and_answers():
     answers = not_confirmed(reply)
 
     assert reply.option_key == "B"
-    assert order_details(reply) == order
     assert [str(each) for each in answers] == doubts
     assert [each.has_one_circuit for each in answers] == [True, False]
 

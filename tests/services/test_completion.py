@@ -67,20 +67,21 @@ def test_completion_follows_the_history_of_today(project, today, alice, steps, i
 def test_completion_closes_the_proposal_until_it_is_undone(project, alice, client):
     today, first, second = project
     create_first_offer(row=today, by=alice)
-    published = release(today, alice)
+    accept(release(today, alice), alice, "A")
+    revision = release(today, alice)
     shown = {"shows": "proposal", "follows_releases": True}
     _, token = sharing.create_link(row=today, by=alice, label="Client", days=1, **shown)
     become_today(row=first, version=1, by=alice)
 
     with pytest.raises(ReplyError, match="carried out"):
-        accept(published, alice, "B")
+        accept(revision, alice, "B")
     assert list(client.get(reverse("shared", args=[token])).context["reply"]["forms"]) == [
         "question"
     ]
-    assert options_to_accept(today) == [first]
+    assert options_to_accept(today, None) == [first]
 
     undo(today, 2, alice)
-    accept(published, alice, "B")
+    accept(revision, alice, "B")
     assert reloaded(today).project.accepted == second
 
 

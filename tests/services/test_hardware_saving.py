@@ -19,13 +19,14 @@ from planner import plan_json, schema
 from planner.core.baseline import start_change
 from planner.core.paths import change_part
 from planner.models import Hba, Nic, Node, Project, Storage, StorageArray
+from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.recycle_bin import move_to_recycle_bin
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.undo import undo_save
 from planner.services.search import HardwareFilter, find_hardware
 from tests.support.builders import a_nic, a_node, a_plan, example
-from tests.support.projects import a_running_project, reloaded, save, with_node
+from tests.support.projects import a_running_project, accept, release, reloaded, save, with_node
 
 pytestmark = pytest.mark.django_db
 
@@ -334,8 +335,9 @@ def test_today_and_its_options_follow_the_usual_rules(team, alice):
     for row in (today, accepted):
         with pytest.raises(ValidationError, match="owned"):
             assign(row.nodes.first(), owned=False).save()
-    Project.objects.update(accepted=accepted)
-    with pytest.raises(ValidationError, match="accepted a different option"):
+    create_first_offer(row=reloaded(today), by=alice)
+    accept(release(today, alice), alice, "A")
+    with pytest.raises(ValidationError, match="another option was chosen"):
         assign(closed.nodes.first(), serial="CZ124").save()
 
 

@@ -18,7 +18,7 @@ from planner.services.clients import clients, retention
 from planner.services.clients.archive import client_archive
 from planner.services.clients.client_periods import confirm_same_client
 from planner.services.offers.drafts import draft
-from planner.services.offers.options import TooManyOptionsError, add_option, without_option
+from planner.services.offers.options import CannotPlanError, add_option, without_option
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans import recycle_bin
 from planner.services.plans.saving import ClosedOptionError, create_plan, save_plan
@@ -71,7 +71,7 @@ def test_option_letters_are_never_reused(project, alice):
     assert plans_of(first)["B"] == project["B"]
 
     PlanRow.objects.filter(pk=project["B"].pk).update(letter="Z")
-    with pytest.raises(TooManyOptionsError):
+    with pytest.raises(CannotPlanError):
         add_option(row=first, by=alice)
 
 
@@ -99,7 +99,7 @@ def test_accepted_option_stays_editable_and_others_become_read_only(project, ali
     assert change(project["B"], alice, windows_server="2022").version == 2
     with pytest.raises(ClosedOptionError):
         change(project["A"], alice, windows_server="2022")
-    with pytest.raises(ClosedOptionError):
+    with pytest.raises(CannotPlanError, match="has accepted"):
         add_option(row=project["B"], by=alice)
     assert snapshot(project["A"]).windows_server == "2019"
 

@@ -10,7 +10,15 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from planner.models import ClientReply, Guest, Offer, Plan as PlanRow, Project, Release, ShareLink
+from planner.models import (
+    Guest,
+    Offer,
+    Order,
+    Plan as PlanRow,
+    Project,
+    Release,
+    ShareLink,
+)
 from planner.models.status_sources import StatusSource
 from planner.schema import Client
 from planner.services.clients.archive import client_archive
@@ -52,10 +60,10 @@ def test_every_record_that_status_reads_expires_it(accepted):
 @pytest.mark.parametrize(
     ("write", "stage"),
     [
-        (lambda: Release.objects.update(withdrawn_at=timezone.now()), "draft"),
-        (lambda: ClientReply.objects.filter(kind="accepted").update(kind="question"), "asked"),
-        (lambda: ClientReply.objects.all().delete(), "sent"),
-        (lambda: ClientReply.objects.get().delete(), "sent"),
+        (lambda: Order.objects.update(ended_at=timezone.now()), "draft"),
+        (lambda: Order.objects.filter(ended_at=None).update(ended_at=timezone.now()), "draft"),
+        (lambda: Order.objects.all().delete(), "sent"),
+        (lambda: Order.objects.get().delete(), "sent"),
         (lambda: Project.objects.update(ordered_at=timezone.now()), "ordered"),
     ],
     ids=["update", "update out of filter", "bulk delete", "delete", "project"],

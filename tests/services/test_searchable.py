@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 from django.core.management import call_command
 from django.db import connection
+from django.db.models import QuerySet
 from django.test.utils import CaptureQueriesContext
 
 from planner.models import Hba as HbaRow, Nic, NicRole, Node, Plan as PlanRow, Storage as StorageRow
@@ -59,10 +60,8 @@ def test_save_replaces_searchable_title_and_hardware_rows(team, alice, plan):
 def test_rebuild_hardware_command_restores_rows_from_plans(team, alice, plan, capsys):
     row = create_plan(team=team, plan=plan, by=alice)
     wanted = list(row.nodes.values_list("name", "model"))
-    with pytest.warns(RuntimeWarning):
-        row.nodes.all().delete()
-    with pytest.warns(RuntimeWarning):
-        row.nodes.create(name="Left over")
+    QuerySet(Node).delete()
+    QuerySet(Node).bulk_create([Node(plan=row, name="Left over")])
 
     call_command("rebuild_hardware")
 

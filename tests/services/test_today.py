@@ -70,7 +70,7 @@ def test_today_is_not_an_option(project, alice):
 
     assert [reloaded(row).letter for row in (*project, third)] == ["", "A", "B", "C"]
     assert [option.key for option in options_of(today)] == ["A", "B", "C"]
-    assert options_to_accept(today) == [first, second, third]
+    assert options_to_accept(today, None) == [first, second, third]
     assert starts_from(third.document, today.document)
     assert reloaded(today).version == 1
     assert not is_committed(first)
@@ -270,8 +270,8 @@ def test_inventory_lists_each_device_once(team, alice):
             (row.plan.letter, row.kind) for row in find_hardware(alice, HardwareFilter())
         )
 
-    unchanged = {("", "Storage array"): 1, ("B", "NIC"): 4}
-    added = {("A", "Server"): 1, ("A", "NIC"): 6}
+    unchanged = {("", "Storage array"): 1}
+    added = {("A", "Server"): 1, ("A", "NIC"): 6, ("B", "NIC"): 4}
     assert inventory() == {("", "Server"): 2, ("", "NIC"): 12} | added | unchanged
     become_today(row=larger, version=1, by=alice)
     assert inventory() == {("", "Server"): 3, ("", "NIC"): 18} | unchanged

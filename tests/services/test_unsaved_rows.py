@@ -1,8 +1,11 @@
-"""A model operation that does not reach the plan says so, and Django's own commands work."""
+"""A model operation that does not reach the plan is refused, and Django's own commands work."""
 
 import pytest
 from django.core import serializers
+from django.core.exceptions import ValidationError
 from django.core.management import call_command
+from django.db import transaction
+from django.db.models import QuerySet
 
 from planner.models import Nic, Node, Plan as PlanRow, StorageArray
 from planner.services.plans.saving import create_plan, delete_plans
@@ -37,31 +40,29 @@ def row(team, alice):
 
 
 @pytest.mark.parametrize("operation", OPERATIONS)
-def test_operation_that_misses_the_plan_warns_once_at_the_calling_line(row, operation):
+def test_operation_that_misses_the_plan_is_refused(row, operation):
     before = row.document
 
-    with pytest.warns(RuntimeWarning, match=r"save\(\).*REST") as warnings:
+    with pytest.raises(ValidationError, match=r"save\(\).*REST"), transaction.atomic():
         OPERATIONS[operation](row.nodes.first())
 
-    assert [warning.filename for warning in warnings] == [__file__]
     assert PlanRow.objects.get(pk=row.pk).document == before
 
 
 @pytest.mark.parametrize("options", [{"using": "other"}, {"update_field": ["model"]}])
-def test_save_warns_of_an_argument_that_it_ignores(row, options):
+def test_save_refuses_an_argument_that_it_does_not_support(row, options):
     node = row.nodes.first()
     node.model = "Other"
 
-    with pytest.warns(RuntimeWarning, match=next(iter(options))):
+    with pytest.raises(TypeError, match=next(iter(options))):
         node.save(**options)
 
-    assert node.plan.document.nodes[0].model == "Other"
+    assert node.plan.document.nodes[0].model != "Other"
 
 
-def test_fixtures_rebuilding_and_cascades_do_not_warn(row, recwarn):
+def test_fixtures_rebuilding_and_cascades_are_not_refused(row):
     fixture = serializers.serialize("json", Nic.objects.all())
-    with pytest.warns(RuntimeWarning):
-        count = Nic.objects.all().delete()[1]["planner.Nic"]
+    count = QuerySet(Nic).delete()[1]["planner.Nic"]
 
     for stored in serializers.deserialize("json", fixture):
         stored.save()
@@ -70,4 +71,3 @@ def test_fixtures_rebuilding_and_cascades_do_not_warn(row, recwarn):
     delete_plans(rows=[row])
 
     assert not Nic.objects.exists()
-    assert not recwarn

@@ -119,7 +119,7 @@ def test_guest_is_warned_but_sees_no_other_option(sign_in, mallory, decided):
 
     page = sign_in(mallory).get(url("plan-documents", decided["A"])).text
 
-    assert "The client did not choose option A." in page
+    assert "Another option was chosen.</strong> Option A is read-only" in page
     assert str(decided["B"].code) not in page
     assert "option b" not in page.lower()
 
