@@ -30,6 +30,8 @@ class Person:
         data = {}
         for name, value in form.form_values():
             data.setdefault(name, []).append(value or "")
+        for name in form.xpath(".//input[@type='text'][not(@value or @disabled)]/@name"):
+            data.setdefault(name, [""])  # Unlike lxml, a browser sends empty fields.
         return self.post(form.action or form.base_url, data | values)
 
     def post(self, url, data):
