@@ -207,7 +207,7 @@ def test_option_that_was_never_built_needs_nothing(web, team, alice):
         assert "before the handover" not in text, route
         assert "to answer before" not in text, route
         assert "has been built" not in text, route
-    assert open_page(web, "plan", other).texts("//h1") == ["Continue working in option A"]
+    assert open_page(web, "plan", other).texts("//h1") == ["Continue working in Today"]
 
 
 def test_guests_pages_and_fixes_are_the_same_at_every_stage_of_the_sale(team, alice):
