@@ -34,11 +34,16 @@ def old_apps(latest):
     migrate(*latest)
 
 
+@pytest.fixture
+def row(team, alice):
+    return create_plan(team=team, plan=a_plan(), by=alice)
+
+
 def day(number):
     return datetime(2027, 1, number, tzinfo=UTC)
 
 
-def test_tokens_from_version_1_0_0_are_recognized(old_apps, alice, team):
+def test_tokens_from_version_1_0_0_are_recognized(row, old_apps, alice):
     """Each token is named after the day on which it was created."""
     migration = import_module("planner.migrations.0075_token_changes_all_options")
     tokens = old_apps.get_model("planner", "ApiToken").objects
@@ -52,7 +57,6 @@ def test_tokens_from_version_1_0_0_are_recognized(old_apps, alice, team):
             records.filter(name__lt="0060").update(applied=day(installed))
             records.filter(name__gte="0060").update(applied=day(upgraded))
             if ran_1_0:
-                row = create_plan(team=team, plan=a_plan(), by=alice)
                 row.revisions.update(made_at=day(3), rule_pack="2026-11-25-8a0df4c2a4")
             if not ran_1_1:
                 ContentType.objects.filter(model="nicrole").delete()
