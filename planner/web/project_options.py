@@ -8,8 +8,7 @@ from planner.core.formatting import choice, pluralize
 from planner.documents.proposal.languages import LANGUAGES
 from planner.models import Plan as PlanRow
 from planner.models.sections import ContentKey, content_key, plan_of
-from planner.offers.offer_json import InvalidOfferError
-from planner.services.offers.storing import current_offer, read_offer
+from planner.services.offers.schedule import saved_offer
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,14 +53,8 @@ def project_options(rows: Sequence[PlanRow], *, is_guest: bool) -> list[ProjectO
 
 
 def _names_in_proposal(row: PlanRow) -> dict[str, str]:
-    stored_offer = current_offer(row)
-    if stored_offer is None:
-        return {}
-    try:
-        offer = read_offer(stored_offer)
-    except InvalidOfferError:  # one broken proposal must not hide every page
-        return {}
-    return {option.key: option.name for option in offer.options if option.name}
+    offer = saved_offer(row)
+    return {option.key: option.name for option in offer.options if option.name} if offer else {}
 
 
 @lru_cache(maxsize=256)  # so that a page need not load the plans of the other options

@@ -11,6 +11,7 @@ from django.db.models import QuerySet
 from django.utils import timezone
 
 from planner.models import Event, Guest, Plan as PlanRow
+from planner.offers.options import without_options
 from planner.offers.schema import Offer, Option
 from planner.schema import Client, Requirement
 from planner.services.audit_verification import first_broken_revision
@@ -18,7 +19,7 @@ from planner.services.clients import clients, retention
 from planner.services.clients.archive import client_archive
 from planner.services.clients.client_periods import confirm_same_client
 from planner.services.offers.drafts import draft
-from planner.services.offers.options import CannotPlanError, add_option, without_option
+from planner.services.offers.options import CannotPlanError, add_option
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans import recycle_bin
 from planner.services.plans.saving import ClosedOptionError, create_plan, save_plan
@@ -63,7 +64,7 @@ def test_add_option_copies_plan_and_adds_it_to_offer(project, alice):
 
 def test_option_letters_are_never_reused(project, alice):
     first, stored = project["A"], current_offer(project["A"])
-    removed = without_option(read_offer(stored), "B")
+    removed = without_options(read_offer(stored), {"B"})
     save_offer(stored=stored, offer=removed, version=stored.version, by=alice)
 
     assert [add_option(row=first, by=alice).letter for _ in range(3)] == ["C", "D", "E"]
