@@ -109,3 +109,16 @@ def test_client_reads_which_option_can_still_be_accepted(deal):
     deal.mark_ordered("B")
 
     assert "Option B has already been ordered" in deal.client_page().text
+
+
+def test_offering_the_change_again_sets_no_deadline_for_an_order(assessed):
+    assert "Place the order" not in assessed.price().text("plan", "A")
+
+
+def test_assessment_gets_new_dates_although_a_change_is_planned(assessed):
+    start = timezone.localdate() + datetime.timedelta(weeks=20)
+    options = (Option(key="A", plan=str(assessed.code)),)
+
+    assessed.price(options=options, start_on=str(start - datetime.timedelta(start.weekday())))
+
+    assert assessed.page("plan-documents-order").tree.xpath("//form[@id='new-dates']")
