@@ -163,7 +163,6 @@ def fill(apps, schema_editor):
     for project in projects.exclude(first_plan=None).select_related("first_plan"):
         fill_project(apps, project)
     projects.update(waiting_on=None, status=None, offer_value=None)
-    schema_editor.connection.check_constraints()  # ``restore`` alters tables in this transaction
 
 
 class Migration(migrations.Migration):

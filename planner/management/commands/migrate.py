@@ -7,6 +7,7 @@ This command therefore begins by applying the first of them, or by reverting the
 from typing import Any
 
 from django.core.management.commands import migrate
+from django.db import connection
 from django.db.migrations import Migration
 from django.db.migrations.loader import MigrationLoader
 
@@ -35,6 +36,18 @@ class Command(migrate.Command):
             elif target in squashed.replaces and not skips_migrating:
                 self._step_into(squashed, options)
         super().handle(*args, **options)
+
+    def migration_progress_callback(
+        self, action: str, migration: Any = None, fake: bool = False
+    ) -> None:
+        """Have foreign keys checked at once during a restore, which is one transaction.
+
+        PostgreSQL alters no table that has pending checks, and some migrations defer them again.
+        """
+        if connection.vendor == "postgresql" and connection.in_atomic_block:
+            with connection.cursor() as cursor:
+                cursor.execute("SET CONSTRAINTS ALL IMMEDIATE")
+        super().migration_progress_callback(action, migration, fake)
 
     def _step_into(self, squashed: Migration, options: dict[str, Any]) -> None:
         """Make sure that the database has applied only a part of the squashed migration."""
