@@ -27,7 +27,7 @@ def test_release_pages_have_no_accessibility_violations(scripted, team, alice, b
     request_review(row=row, by=bob, reviewers=[alice, carol])
     release = release_plan(row=row, by=bob, status="approval")
     start = f"/plans/{row.code}"
-    pages = ["proposal/send/", "documents/release/1/", "issues/1/withdraw/", "history/document/"]
+    pages = ["proposal/send/", "documents/release/1/", "releases/1/withdraw/", "history/document/"]
     scripted.set_viewport_size({"width": 390, "height": 800})
     sign_in(scripted, alice.email)
 

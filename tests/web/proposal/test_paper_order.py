@@ -82,7 +82,7 @@ def test_invalid_order_is_not_recorded_and_keeps_the_entries(row, record, change
 
 def test_order_may_be_signed_today_or_before_it_was_published(row, record, alice):
     for day in (datetime.date(2027, 1, 11), datetime.date(2026, 12, 30)):
-        record(signed_on=day.isoformat())
+        record(signed_on=day.isoformat(), checked_day=day.isoformat())
 
         assert accepted_order(reloaded(row)).acceptance.day == day
         assert Release.objects.get().order.at == current_status(row).dates["accepted"]
