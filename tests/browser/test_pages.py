@@ -97,10 +97,10 @@ def test_signed_in_pages_are_accessible_without_horizontal_scrolling(scripted, p
     steps = [
         *(f"{step.slug}/" for step in PLAN_SECTIONS),
         "proposal/",
-        "hardware/",
+        "questions/hardware/",
         "findings/",
         "questions/",
-        "forecast/",
+        "validation/",
         "documents/",
         "access/",
         "duplicate/?whom=other",
@@ -108,7 +108,7 @@ def test_signed_in_pages_are_accessible_without_horizontal_scrolling(scripted, p
     pages = ["/plans/", "/plans/new/", "/teams/", f"/teams/{plan.team_id}/", start]
     pages += [start + each for each in (*steps, *ANALYSES, *ITEMS, "delete/", "duplicate/")]
     pages += [f"{start}networks/networks/1/remove/", "/account/password/", "/nowhere/"]
-    pages += [f"/teams/{plan.team_id}/{each}/" for each in ("activity", "clients", "look")]
+    pages += [f"/teams/{plan.team_id}/{each}/" for each in ("activity", "clients", "branding")]
     pages += ["/account/", "/account/sessions/", "/account/passkeys/"]
 
     scripted.set_viewport_size({"width": 1440, "height": 900})
