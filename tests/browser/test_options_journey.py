@@ -58,7 +58,7 @@ def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, bro
     press(page, page.get_by_role("link", name="Option A Not chosen"))
     expect(page.locator("h1")).to_have_text("This option was not chosen")
     assert barriers(page) == {}
-    hand.press("Open accepted option B")
+    hand.press("Open option B")
 
     jobs.register_worker("test")
     with page.expect_response("**/documents/make/"):

@@ -113,7 +113,7 @@ def release(newcomer, row):
 
 def share(page, stranger, row):
     """Create a share link, open it without an account, then revoke it and check that it fails."""
-    links = reverse("plan-access-links", args=[row.code])
+    links = reverse("plan-access", args=[row.code])
     page.goto(links)
     open_link_form(page)
     page.fill("[name=label]", "Client")

@@ -19,7 +19,7 @@ ROUTES = {
     "plan-proposal-pdf": plan(READ, shown=302, guests=False),  # prices are missing
     "plan-proposal-word": plan(READ, shown=302, guests=False),
     "plan-proposal-prices": plan(READ, shown=302, guests=False),
-    "plan-proposal-paper-order": plan(EDIT, EDIT, guests=False, shown=302),
+    "plan-proposal-paper-order": plan(EDIT, EDIT, guests=False, posted=200),
     "plan-proposal-send": plan(READ, EDIT, posted=200),
     "plan-proposal-send-answer": plan(None, APPROVE, posted=200, mine=True),
     "plan-proposal-send-waves": plan(None, EDIT, guests=False),
