@@ -36,6 +36,8 @@ def without_project_id(content):
 def stored_data(team, member, guest):
     """Return everything that must be the same before and after the migrations."""
     archive = ZipFile(BytesIO(b"".join(client_archive(team, client_named(CLIENT.name), day=""))))
+    # Migrating forward writes the orders anew, so the statuses are compared instead.
+    names = [name for name in archive.namelist() if "records/order." not in name]
     return {
         "plans": {
             row: (
@@ -48,7 +50,7 @@ def stored_data(team, member, guest):
         "recycle bin": set(PlanRow.objects.in_bin(member, Action.READ)),
         "releases": list(Release.objects.values()),
         "audit log": list(Event.objects.values()),
-        "archive": {name: without_project_id(archive.read(name)) for name in archive.namelist()},
+        "archive": {name: without_project_id(archive.read(name)) for name in names},
     }
 
 
