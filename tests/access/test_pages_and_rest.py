@@ -167,7 +167,7 @@ WRITES = (
         "replace the proposal",
         "OfferRevision",
         {OPTION: TEAM_EDITORS},
-        lambda s, _: s.page("plan-proposal", seen=s.offer.version, restore=1),
+        lambda s, _: s.page("plan-proposal-revision-restore", 1),
         lambda s, _: s.rest("PUT", "offer/", s.offer.revisions.get(number=1).document),
     ),
     Write(

@@ -95,7 +95,7 @@ def test_signed_in_pages_are_accessible_without_horizontal_scrolling(scripted, p
     sign_in(scripted, "alice@example.org")
     start = f"/plans/{plan.code}/"
     steps = [
-        *(f"{step.slug}/" for step in PLAN_SECTIONS),
+        *(section.path(section.tabs[0]) for section in PLAN_SECTIONS),
         "proposal/",
         "questions/hardware/",
         "findings/",

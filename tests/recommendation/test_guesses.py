@@ -1,5 +1,6 @@
 """A guess may size hardware, but it never faults what the client has or has entered."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -171,8 +172,9 @@ def test_neither_build_plan_nor_shared_page_shows_a_shortage_from_a_guess():
     )
 
     for text in texts:
-        for alarm in ("too small", "shortfall", "already exceeded", "263"):
+        for alarm in ("too small", "shortfall", "already exceeded"):
             assert alarm not in text
+        assert not re.search(r"\b263\b", text)  # The rules' version can contain these digits.
 
 
 def test_headroom_allows_for_the_failures_that_a_team_tolerates():
