@@ -234,6 +234,8 @@ class OrderMachine(RuleBasedStateMachine):
             is_stale=is_stale,
         ):
             assert NewDates.objects.first().release.number == model.order.version.number
+            if model.open:  # It has the earlier dates.
+                model.open.is_withdrawn, model.open = True, None
 
     @precondition(lambda self: len(self.keys) < MAX_OPTIONS and not self.has_later_project)
     @rule()

@@ -10,7 +10,8 @@ from planner.models import Order, ShareLink
 from planner.offers import offer_json
 from planner.offers.schedule import calendar
 from planner.offers.schema import Option
-from planner.services.proposal_links import ensure_client_link
+from planner.services.offers.released import told_offer
+from planner.services.proposal_links import ensure_client_link, versions_of
 from tests.orders.deal import Deal, change, with_memory
 from tests.support.projects import current_status, save
 
@@ -45,18 +46,51 @@ def test_send_says_that_the_change_replaces_the_assessment(assessed):
     assert "order for the assessment ends" in assessed.text("plan-proposal-send")
 
 
-def test_both_sides_learn_that_an_open_revision_lacks_the_new_dates(deal):
+def test_new_dates_withdraw_a_revision_that_would_bring_back_the_old_ones(deal):
     deal.price().publish().accept(1, "B")
     deal.price(day_rate=1100).publish()
+    deal.enter_delivery("B", timezone.localdate() + datetime.timedelta(weeks=20))
+    page = deal.page("plan-documents-order", "B")
+    assert "withdraws proposal version 2" in page.text
 
-    deal.delay("B", 20)
+    deal.post("plan-documents-dates", "B", shown=shown_dates(page))
+    deal.accept(2, "B")
+    deal.sign(2, "B")
 
-    assert "Proposal version 2 has the earlier dates" in deal.text("plan-documents-order", "B")
-    assert "This version has the earlier dates" in deal.client_page().text
-    assert "Record a signed order" in deal.page("plan-proposal-send").text
-    deal.publish()
-    assert "has the earlier dates" not in deal.text("plan-documents-order", "B")
-    assert "has the earlier dates" not in deal.client_page().text
+    assert deal.version(2).withdrawn_at
+    assert Order.objects.get().release == deal.version(1)
+    assert "New dates" in deal.client_page().text
+    deal.publish().accept(3, "B")
+    assert calendar(told_offer(deal.version(3))).end == calendar(told_offer(deal.version(1))).end
+
+
+def shown_dates(page):
+    return page.tree.xpath("string(//input[@name='shown']/@value)")
+
+
+def test_revision_with_the_new_dates_stays_open(deal):
+    deal.price().publish().accept(1, "B")
+    deal.enter_delivery("B", timezone.localdate() + datetime.timedelta(weeks=20))
+    deal.price(day_rate=1100).publish()
+    assert "withdraws" not in deal.text("plan-documents-order", "B")
+
+    assert deal.send_dates().status_code == 204
+
+    assert versions_of(deal.first) == (deal.version(1), deal.version(2))
+
+
+def test_page_that_did_not_announce_a_withdrawal_withdraws_nothing(deal):
+    deal.price().publish().accept(1, "B")
+    late = timezone.localdate() + datetime.timedelta(weeks=20)
+    deal.enter_delivery("B", late)
+    page = deal.page("plan-documents-order", "B")
+    deal.enter_delivery("B", "")
+    deal.price(day_rate=1100).publish().enter_delivery("B", late)
+
+    deal.post("plan-documents-dates", "B", shown=shown_dates(page))
+
+    assert not deal.version(2).withdrawn_at
+    assert not deal.version(1).new_dates.exists()
 
 
 def test_order_that_was_signed_before_publishing_is_asked_about(deal):
