@@ -4,13 +4,17 @@ import json
 
 import pytest
 
+from planner.core.price_list import ListedPrice
 from planner.models import Review
 from planner.offers import offer_json
+from planner.offers.prices import all_totals
 from planner.services.approval import answer_review, request_review
-from planner.services.offers.approved_totals import draft_approvals
+from planner.services.offers.approved_totals import draft_approvals, explain_lapse
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.today import create_project
+from planner.services.prices import list_digest, price_list, save_price_list
+from planner.vmware.costs import ITEMS
 from tests.orders.deal import Deal
 from tests.second_week.projects import from_vmware
 from tests.support.pages import form_data
@@ -80,6 +84,43 @@ def test_another_renewal_needs_a_new_approval(migration, bob, is_entered_first):
     enter(migration, {"vmware_total": "300000"})
     assert not is_approved(migration)
     assert renewal_cents(current_draft(migration)[1].offer) == 10 * approved
+
+
+def list_price(deal, name, cents):
+    team = deal.first.team
+    listed = ListedPrice(kind="services", name=name, cents=cents)
+    save_price_list(team=team, prices=[listed], seen=list_digest(price_list(team)), by=deal.user)
+
+
+@pytest.mark.parametrize(
+    ("name", "stays_approved"), [(ITEMS["training"].title, False), ("Coffee", True)]
+)
+def test_listed_price_needs_a_new_approval_only_if_it_is_compared(
+    migration, bob, name, stays_approved
+):
+    enter(migration.price(), COMPLETE)
+    list_price(migration, name, 200_000)
+    approve(migration, bob)
+
+    list_price(migration, name, 900_000)
+
+    assert is_approved(migration) == stays_approved
+    assert ("comparison with VMware" in lapse_reasons(migration)) != stays_approved
+
+
+def lapse_reasons(deal):
+    revision, current = current_draft(deal)
+    lapsed = draft_approvals(revision, current).lapsed
+    return " ".join(explain_lapse(review, current) for review in lapsed)
+
+
+def test_approval_that_did_not_record_the_comparison_stays_valid(migration, bob):
+    enter(migration.price(), COMPLETE)
+    approve(migration, bob)
+
+    Review.objects.update(totals=all_totals(current_draft(migration)[1].prepared.proposal.offer))
+
+    assert is_approved(migration)
 
 
 @pytest.mark.parametrize("has_proposal", [False, True])

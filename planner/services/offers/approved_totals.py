@@ -28,10 +28,9 @@ class DraftApprovals(NamedTuple):
 
 def draft_approvals(revision: OfferRevision, draft: Draft) -> DraftApprovals:
     given = approvals(revision, draft.versions)
-    totals = draft.totals
     return DraftApprovals(
-        valid=[review for review in given if review.totals == totals],
-        lapsed=[review for review in given if review.totals != totals],
+        valid=[review for review in given if draft.has_totals(review.totals)],
+        lapsed=[review for review in given if not draft.has_totals(review.totals)],
     )
 
 
@@ -43,12 +42,15 @@ def explain_lapse(review: Review, draft: Draft) -> str:
     sentences = ["The proposal has been recalculated since it was approved."]
     for key, amounts in draft.totals.items():
         option = f" for option {key}" if len(approved) > 1 else ""
-        for kind, cents in amounts.items():
-            approved_cents = approved[key][kind]
-            if cents != approved_cents:
-                change = _describe_change(approved_cents, cents, draft.offer.currency)
+        for kind, approved_amount in approved[key].items():
+            if approved_amount == amounts[kind]:
+                continue
+            if kind == "comparison":
+                sentences.append("The amounts in the comparison with VMware have changed.")
+            else:
+                change = _describe_change(approved_amount, amounts[kind], draft.offer.currency)
                 sentences.append(f"The {AMOUNT_NAMES[kind]}{option} {change}.")
-    return " ".join(sentences)
+    return " ".join(dict.fromkeys(sentences))
 
 
 def _describe_change(before: int | None, after: int | None, currency: str | None) -> str:
