@@ -101,9 +101,11 @@ def test_listed_price_needs_a_new_approval_only_if_it_is_compared(
     enter(migration.price(), COMPLETE)
     list_price(migration, name, 200_000)
     approve(migration, bob)
+    assert "Approved: send" in migration.text("plan")
 
     list_price(migration, name, 900_000)
 
+    assert ("Approved: send" in migration.text("plan")) == stays_approved
     assert is_approved(migration) == stays_approved
     assert ("comparison with VMware" in lapse_reasons(migration)) != stays_approved
 
