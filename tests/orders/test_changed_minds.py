@@ -156,3 +156,13 @@ def test_assessment_gets_new_dates_although_a_change_is_planned(assessed):
     assessed.price(options=options, start_on=str(start - datetime.timedelta(start.weekday())))
 
     assert assessed.page("plan-documents-order").tree.xpath("//form[@id='new-dates']")
+
+
+def test_signed_order_replaces_an_earlier_decline_in_the_api(deal):
+    deal.price().publish().decline(1)
+    path = f"plans/{deal.code}/releases/"
+    assert '"declined"' in deal.person.call("GET", path).text
+
+    deal.sign(1, "B")
+
+    assert '"declined"' not in deal.person.call("GET", path).text
