@@ -39,7 +39,7 @@ class PublishedInputs:
 
 def published_inputs(version: Release) -> PublishedInputs | None:
     """Return what prints a version again, or None if it cannot be read."""
-    stored, revision, new_dates = version.offer, version.offer_revision, version.new_dates.first()
+    stored, revision, new_dates = version.offer, version.offer_revision, version.sent_dates.first()
     told = offer_in(new_dates or version)
     if stored is None or revision is None or told is None:
         return None

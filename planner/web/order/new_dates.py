@@ -64,7 +64,7 @@ def _publish_shown_dates(request: PageRequest, opened: OpenedPlan) -> NewDatesFo
 def download_dates(request: PageRequest, code: UUID) -> HttpResponse:
     opened = open_plan(request, code, Action.READ, for_team=True)
     version = versions_of(opened.row).ordered
-    sent = version.new_dates.first() if version else None
+    sent = version.sent_dates.first() if version else None
     if not (version and version.offer and sent):
         messages.info(request, "No new dates have been published for this order.")
         return redirect("plan-documents-order", code)
