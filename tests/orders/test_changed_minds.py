@@ -5,14 +5,18 @@ import datetime
 import pytest
 from django.utils import timezone
 
+from planner.core.baseline import start_change
 from planner.core.formatting import date
 from planner.models import Order, ShareLink
 from planner.offers import offer_json
 from planner.offers.schedule import calendar
 from planner.offers.schema import Option
+from planner.services.approval import request_review
 from planner.services.offers.released import told_offer
+from planner.services.plans.today import plan_change
 from planner.services.proposal_links import ensure_client_link, versions_of
-from tests.orders.deal import Deal, change, with_memory
+from planner.web.sharing.replies import WITHDRAWN
+from tests.orders.deal import Deal, assessment, change, with_memory
 from tests.support.projects import current_status, save
 
 
@@ -166,3 +170,87 @@ def test_signed_order_replaces_an_earlier_decline_in_the_api(deal):
     deal.sign(1, "B")
 
     assert '"declined"' not in deal.person.call("GET", path).text
+
+
+def test_change_after_a_sold_assessment_still_has_to_be_sent(team, alice):
+    deal = Deal(assessment(team, alice), alice)
+    deal.price().publish().accept(1, "")
+
+    plan_change(row=deal.first, plan=with_memory(start_change(deal.first.document), 384), by=alice)
+    deal.price()
+
+    assert deal.page("plan-proposal-send").response.context["state"] == "ready"
+
+
+@pytest.mark.parametrize(("key", "keeps_dates"), [("B", True), ("A", False)])
+def test_published_dates_outlast_the_correction_of_a_signed_order(deal, key, keeps_dates):
+    deal.price().publish().sign(1, "B")
+    offered = told_offer(deal.version(1))
+    deal.delay("B")
+    delayed = told_offer(deal.version(1))
+
+    deal.undo("accepted", "B")
+    assert told_offer(deal.version(1)) == offered
+    assert "New dates" in deal.text("plan-history")
+
+    deal.sign(1, key)
+    assert told_offer(deal.version(1)) == (delayed if keeps_dates else offered)
+
+
+def test_link_says_that_the_last_order_has_ended(deal):
+    deal.price().publish().decline(1)
+    deal.price(day_rate=900).publish().accept(2, "B")
+
+    deal.withdraw(2)
+
+    page = deal.client_page()
+    assert page.response.context["release"].number == 2
+    assert page.texts("//main//h1")[0] == "Your order has ended"
+    assert "What happens next" not in page.text
+
+
+def test_client_who_accepts_a_withdrawn_revision_is_told_so(deal):
+    deal.price().publish().accept(1, "B")
+    deal.price(day_rate=1100).publish().withdraw(2)
+
+    response = deal.accept(2, "B")
+
+    assert response.context["reply"]["sent"].non_field_errors() == [WITHDRAWN]
+
+
+def test_declined_revision_still_starts_from_the_order(deal):
+    deal.price().publish().accept(1, "B", ups=True, purchase_order="PO-7")
+    deal.price(day_rate=1100).publish()
+
+    deal.decline(2)
+
+    form = deal.client_page().response.context["reply"]["forms"]["accepted"]
+    assert (form["purchase_order"].value(), len(form["optional_items"].value())) == ("PO-7", 1)
+
+
+def test_approval_of_a_revision_is_not_called_that_of_a_build_plan(deal, bob):
+    deal.price().publish().accept(1, "B")
+    deal.mark_ordered("B")
+    deal.price(day_rate=1100)
+
+    request_review(row=deal.option("B"), by=deal.user, reviewers=[bob])
+
+    assert "Approval of the proposal has been requested" in deal.text("plan", "B")
+
+
+def test_withdrawal_that_would_be_refused_is_not_offered(deal):
+    deal.price().publish().accept(1, "B")
+    deal.price(day_rate=1100).publish().accept(2, "A")
+    deal.mark_ordered("A")
+
+    page = deal.page("plan-proposal-send-withdraw", "", 2)
+
+    assert "Undo that mark first" in page.text
+    assert not page.tree.xpath("//main//form")
+
+
+@pytest.mark.parametrize("has_ups", [True, False])
+def test_overview_says_that_its_price_omits_ordered_items(deal, has_ups):
+    deal.price().publish().accept(1, "B", ups=has_ups)
+
+    assert ("plus 1 optional item" in deal.text("plan", "B")) == has_ups

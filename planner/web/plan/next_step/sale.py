@@ -24,7 +24,8 @@ def approval_step(
     if approval is None or status.stage not in WITH_APPROVAL:
         return None
     is_sold = status.stage not in ("draft", "sent")
-    document = "proposal" if status.offer and not is_sold else "build plan"
+    is_revised = status.revision or (value and value.differences)
+    document = "proposal" if status.offer and (is_revised or not is_sold) else "build plan"
     url = reverse("plan-proposal-send", args=[approval.plan])
     if approval.state == "pending":
         if user and reviews_waiting_for(user).filter(plan__in=PlanRow.objects.of_project(row)):
