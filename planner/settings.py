@@ -127,9 +127,10 @@ LOGIN_URL = "account_login"
 LOGIN_REDIRECT_URL = "plans"
 LOGOUT_REDIRECT_URL = "account_login"
 
-# Emails are printed to the console if no mail server is set. See services/mail.py.
+# Without a mail server, only a local installation prints its emails, as they contain secret links.
 _mail = env_mail("EMAIL_URL")
 MAIL_LEAVES = bool(_mail.host)
+MAIL_IS_DROPPED = bool(PUBLIC_URL) and not MAIL_LEAVES
 EMAIL_BACKEND = f"django.core.mail.backends.{'smtp' if MAIL_LEAVES else 'console'}.EmailBackend"
 EMAIL_HOST, EMAIL_PORT = _mail.host, _mail.port
 EMAIL_HOST_USER, EMAIL_HOST_PASSWORD = _mail.user, _mail.password

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from django.test import Client
+from django.urls import reverse
 
 from planner.env import env_secret
 from planner.services.comment_notifications import absolute_url
@@ -76,3 +77,29 @@ def test_empty_key_file_gets_a_lasting_private_key(tmp_path, content):
     assert len(key) > 50
     assert env_secret("UNSET_KEY", file) == key
     assert file.stat().st_mode & 0o777 == 0o600
+
+
+@pytest.mark.parametrize("public_url", ["", "https://plans.example.com"])
+def test_reset_link_is_printed_only_on_a_local_installation(
+    public_url,
+    alice,
+    tmp_path,
+    monkeypatch,
+    settings,
+    capsys,
+    caplog,
+    django_capture_on_commit_callbacks,
+):
+    monkeypatch.setenv("VAR_DIR", str(tmp_path))
+    monkeypatch.setenv("PUBLIC_URL", public_url)
+    monkeypatch.delenv("EMAIL_URL", raising=False)
+    for name, value in runpy.run_path(str(FILE)).items():
+        if name.startswith(("EMAIL_", "MAIL_")):
+            setattr(settings, name, value)
+
+    with django_capture_on_commit_callbacks(execute=True):
+        Client().post(reverse("account_reset_password"), {"email": alice.email})
+
+    is_printed = reverse("account_reset_password") in capsys.readouterr().out + caplog.text
+    assert is_printed == (not public_url)
+    assert ("was not sent" in caplog.text) == bool(public_url)
