@@ -102,14 +102,12 @@ def standard_design(
 ) -> Plan:
     """Return what the next client's plan starts from. Suggested values remain suggestions.
 
-    VMs keep their names, except that ``client_names`` are replaced in them.
+    ``client_names`` are replaced in the texts that are kept, such as models and the names of VMs.
     """
     is_count_suggested = has_usual_count(source)
     source = _with_one_vm_network(source if with_vms else replace(source, vms=()))
     plan = without_broken_references(with_generic_names(_only_kept(source)))
-    if plan.vms:
-        vms = for_other_clients(plan, *client_names).vms
-        plan = without_broken_references(replace(plan, vms=vms))
+    plan = without_broken_references(for_other_clients(plan, *client_names))
     plan = _without_suggested_sizes(assume_fields(_with_suggestions_of(source, plan), *SUGGESTED))
     return with_reason(plan, NODE_NAME_FIELD, USUAL_NODE_COUNT) if is_count_suggested else plan
 

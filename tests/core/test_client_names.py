@@ -100,3 +100,19 @@ def test_short_or_generic_client_names_do_not_match_ordinary_words_or_numbers(cl
     assert client_pattern([client]).sub("XXX", text) == left
     first = re.split("[ ,]", text)[0]
     assert client_name_pattern(client).sub("XXX", first) == "XXX"
+
+
+@pytest.mark.parametrize(
+    ("client", "model", "expected"),
+    [
+        ("Zebrafish Logistics", "PowerEdge R760 (Zebrafish spare)", "PowerEdge R760 (NEW spare)"),
+        ("Dell Financial", "Dell PowerEdge R760", "Dell PowerEdge R760"),
+        ("Dell Zebrafish", "Dell R760, Zebrafish", "Dell R760, NEW"),
+        ("Gold Partners", "Xeon Gold 6430", "Xeon Gold 6430"),
+        ("Windows Direct", "Windows Server 2022", "Windows Server 2022"),
+    ],
+)
+def test_client_name_is_replaced_in_a_model_unless_it_names_the_product(client, model, expected):
+    plan = a_plan(a_node("HV01", model=model))
+
+    assert for_other_clients(plan, client).nodes[0].model == expected

@@ -7,12 +7,14 @@ from django.urls import reverse
 
 from planner import plan_json
 from planner.core.assumptions import is_assumed
+from planner.core.paths import with_value
 from planner.core.plan_templates import for_other_clients
 from planner.designer.answering import answers_of
 from planner.designer.quick_start import quick_start
 from planner.models import LibraryEntry, Plan as PlanRow
 from planner.schema import OwnStep, OwnWork
 from planner.services import library
+from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project
 from tests.support.marked_plans import MARK, lines_with_mark, marked
@@ -187,3 +189,20 @@ def test_copy_and_template_are_beside_each_other_under_copy(web, standard):
     assert links[1:] == ["Another client", "A template"]
     page = purposes.follow("A template")
     assert page.tree.xpath("//select[@name='what']")[0].value == "plan"
+
+
+@pytest.mark.parametrize("what", ["copy", "plan", "node/HV01"])
+def test_no_kept_text_names_the_former_client(web, team, alice, what):
+    plan = quick_start({"client": "Zebrafish Logistics", "storage": "iscsi"})
+    for field in ("nodes/*/model", "nodes/*/nics/*/driver", "storage/arrays/*/model"):
+        plan = with_value(plan, field, "Model 7 (Zebrafish spare)")
+    row = create_plan(team=team, plan=plan, by=alice)
+
+    if what == "copy":
+        kept = duplicate_plan(row=row, by=alice, same_client=False).document
+    else:
+        web.post(reverse("plan-template", args=[row.code]), {"name": "Usual", "what": what})
+        kept = team.library.get().content
+
+    assert "Model 7" in repr(kept)
+    assert "Zebrafish" not in repr(kept)
