@@ -5,12 +5,13 @@ from django.utils import timezone
 
 from planner.models import Guest, Role, User
 from planner.services import audit
+from planner.services.teams.link_ownership import suspend_links
 from planner.services.teams.teams import GUEST_ROLES
 
 
 @transaction.atomic
-def change_guest(*, guest: Guest, role: str, by: User) -> None:
-    """Change a guest's role to any role except owner.
+def change_guest(*, guest: Guest, role: str, by: User) -> int:
+    """Change a guest's role to any but owner, and return how many links that has suspended.
 
     This also restores access for a guest who was invited for a former client of the plan.
     """
@@ -21,6 +22,7 @@ def change_guest(*, guest: Guest, role: str, by: User) -> None:
         guest.former_client = ""
         guest.since = timezone.now()
     guest.save(update_fields=["role", "former_client", "since"])
+    suspended = suspend_links(plan=guest.plan, made_by=guest.user)
     event_text = f"changed guest {guest.user}'s role to {Role(role).label.lower()}"
     audit.record(
         team=guest.plan.team,
@@ -30,14 +32,16 @@ def change_guest(*, guest: Guest, role: str, by: User) -> None:
         plan=guest.plan,
         role=role,
     )
+    return suspended
 
 
 @transaction.atomic
-def remove_guest(*, guest: Guest, by: User) -> None:
-    """Remove a guest from a plan, keeping their comments and changes."""
+def remove_guest(*, guest: Guest, by: User) -> int:
+    """Remove a guest from a plan, and return how many links that has suspended."""
     plan = guest.plan
     user = guest.user
     guest.delete()
+    suspended = suspend_links(plan=plan, made_by=user)
     is_leaving = user == by
     audit.record(
         team=plan.team,
@@ -46,3 +50,4 @@ def remove_guest(*, guest: Guest, by: User) -> None:
         by=by,
         plan=plan,
     )
+    return suspended

@@ -1,10 +1,11 @@
 """Plan permission checks, shared by the web pages, the REST API and the save services."""
 
 from collections.abc import Collection
+from typing import cast
 from uuid import UUID
 
-from planner.models import Action, Plan as PlanRow, User
-from planner.models.access import actions_for_roles
+from planner.models import Action, Plan as PlanRow, Role, User
+from planner.models.access import actions_for_role
 
 
 class NotAllowedError(Exception):
@@ -27,8 +28,8 @@ def authorize(
 
     ``others`` are further plans that the change writes to, and each must allow the action too. Set
     ``for_team`` for things that belong to the team rather than to one plan: the proposal, a
-    project's options and stage, the library, and copying or deleting. Only the user's team role
-    counts then, never a guest invitation.
+    project's options and stage, the library, and copying or deleting. A guest may do
+    none of these.
 
     Raise ``Plan.DoesNotExist`` if the user may not read the plan, and ``NotAllowedError`` if they
     may read it but not perform the action.
@@ -46,15 +47,21 @@ def authorize(
 
 def allowed_actions(row: PlanRow, *, for_team: bool = False) -> frozenset[Action]:
     """Return the actions that the user may perform on a plan returned by ``authorize``."""
-    roles = vars(row)  # annotated by ``with_roles_of``
-    return actions_for_roles(roles["member_role"], None if for_team else roles["guest_role"])
+    if for_team and not is_member(row):
+        return frozenset()
+    return actions_for_role(role_of(row))
+
+
+def role_of(row: PlanRow) -> Role:
+    """Return the user's role on a plan returned by ``authorize``."""
+    return cast(Role, vars(row)["role"])  # annotated by ``with_roles_of``
 
 
 def is_known_member(row: PlanRow) -> bool:
     """Return ``is_member``, or False for a plan that a share link or a worker has loaded."""
-    return "member_role" in vars(row) and is_member(row)
+    return "is_member" in vars(row) and is_member(row)
 
 
 def is_member(row: PlanRow) -> bool:
     """Return whether the user is a member of the team of a plan returned by ``authorize``."""
-    return vars(row)["member_role"] is not None
+    return bool(vars(row)["is_member"])

@@ -40,7 +40,7 @@ def wants_fragment(request: PageRequest | PublicRequest) -> bool:
 
 def mail_server(request: HttpRequest) -> dict[str, bool]:
     """Add ``mail_leaves`` to the template context, which says whether emails are delivered."""
-    return {"mail_leaves": settings.MAIL_LEAVES}
+    return {"mail_leaves": settings.MAIL_LEAVES, "mail_is_dropped": settings.MAIL_IS_DROPPED}
 
 
 def file_headers(name: str, *, inline: bool = False) -> dict[str, str]:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 from typing import Any, cast
 
 from django import forms
 from django.conf import settings
+from django.http import HttpResponse
 from django.urls import reverse
 
 from planner.models import Plan as PlanRow, Role, Team
@@ -16,24 +16,15 @@ from planner.services.teams import teams
 from planner.services.teams.teams import ROLE_WORDS
 from planner.web.http import PageRequest, public_url
 from planner.web.rate_limits import may_email
-
-
-@dataclass(frozen=True, slots=True)
-class Invited:
-    """The details of a new invitation, which are shown to the inviter only once."""
-
-    email: str
-    link: str
-    mailed: bool
+from planner.web.shown_once import show_once
 
 
 def invite(
     request: PageRequest, form: InvitationForm, *, team: Team, plan: PlanRow | None = None
-) -> Invited | None:
+) -> HttpResponse | None:
     """Create an invitation to ``team``, or to a single ``plan``, and email it if requested.
 
-    Return the invitee's address and link as ``Invited``, or None if the form was not submitted or
-    has errors.
+    Return the redirect that shows its link, or None if the form was not submitted or has errors.
     """
     if not form.is_valid():
         return None
@@ -58,7 +49,7 @@ def invite(
             to=destination,
             as_guest=plan is not None,
         )
-    return Invited(email, link, mailed)
+    return show_once(request, invited={"email": email, "link": link, "mailed": mailed})
 
 
 class InvitationForm(forms.Form):

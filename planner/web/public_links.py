@@ -2,9 +2,12 @@
 
 from django import forms
 from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect
 from django.urls import reverse
 
 from planner.core import quantities
+from planner.core.formatting import pluralize
 from planner.models import QuestionLink, ShareLink
 from planner.services import sharing
 from planner.services.dates import date_text
@@ -63,10 +66,28 @@ def extend_any_link(request: PageRequest, link: ShareLink | QuestionLink) -> Non
         return
     if until:
         message = f"The link “{link}” was extended until {date_text(until)}."
+        if link.is_suspended:
+            message += " It stays suspended until somebody takes ownership of it."
         messages.success(request, message)
     else:
         messages.error(
             request,
             f"The link “{link}” has been revoked and cannot be extended. Create a new link "
             "instead.",
+        )
+
+
+def take_any_link(request: PageRequest, link: ShareLink | QuestionLink) -> HttpResponse | None:
+    """Reactivate a suspended link, and return to the Team page if the request came from there."""
+    sharing.take_link_ownership(link=link, by=request.user)
+    messages.success(request, f"The link “{link}” was reactivated, and you are now its owner.")
+    return redirect("team", link.plan.team_id) if request.POST.get("back") == "team" else None
+
+
+def report_suspended(request: PageRequest, count: int) -> None:
+    if count:
+        messages.warning(
+            request,
+            f"This suspended {pluralize(count, 'link')} whose owner may no longer share the plan. "
+            "You can take ownership of a suspended link on the Team page.",
         )

@@ -6,10 +6,11 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from django.db.models import Exists, F, OuterRef, Q
+from django.db.models import F, OuterRef, Q
 
 from planner.core.formatting import and_list
-from planner.models import ALLOWED, Action, Guest, Membership, Offer, Plan as PlanRow, Review
+from planner.models import ALLOWED, Action, Offer, Plan as PlanRow, Review
+from planner.models.plans import role_on_plan
 from planner.services.clients.client_change import of_present_client
 
 Answer = Review.Answer
@@ -38,12 +39,11 @@ def reviews_by_project(projects: Collection[int]) -> dict[int, list[Review]]:
     Pending requests come first, then the answers, newest first. A request is left out if its
     reviewer can no longer answer it.
     """
-    may_approve = {"user": OuterRef("reviewer"), "role__in": ALLOWED[Action.APPROVE]}
-    member = Membership.objects.filter(team=OuterRef("plan__team"), **may_approve)
-    guest = Guest.objects.filter(plan=OuterRef("plan"), former_client="", **may_approve)
-    can_answer = (Exists(member) | Exists(guest)) & Q(reviewer__is_active=True)
+    role = role_on_plan(OuterRef("reviewer"), "plan", "plan__team")
+    can_answer = Q(role__in=ALLOWED[Action.APPROVE], reviewer__is_active=True)
     reviews = (
         Review.objects.filter(plan__project__in=projects)
+        .alias(role=role)
         .filter(~Q(answer=Answer.NONE) | can_answer, plan__deleted_at=None)
         .select_related("reviewer", "plan", "revision", "offer_revision")
         .defer("offer_revision__document")

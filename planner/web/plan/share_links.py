@@ -16,7 +16,7 @@ from planner.services.link_mail import mail_link
 from planner.services.link_passwords import set_link_password
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
-from planner.web.public_links import extend_any_link, get_share_link_url
+from planner.web.public_links import extend_any_link, get_share_link_url, take_any_link
 from planner.web.rate_limits import may_email
 from planner.web.sharing.forms import MailLinkForm, NewPasswordForm
 from planner.web.sharing.reply_forms import LONGEST
@@ -27,17 +27,16 @@ def links_of(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:
 
     Guests see only their own links, because the names on other links are private to the team.
     """
-    links = ShareLink.objects.filter(plan=opened.row).with_maker()
+    links = ShareLink.objects.filter(plan=opened.row)
     return links.filter(made_by=user) if opened.is_guest else links
 
 
 def project_links(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:
     """Return the links to all of the project's plans. A guest's role covers only one plan."""
-    shares_only_as_guest = Action.SHARE in opened.may and Action.SHARE not in opened.team_may
-    if opened.is_guest or shares_only_as_guest:
+    if opened.is_guest:
         return links_of(opened, user)
     plans = PlanRow.objects.visible_to(user).of_project(opened.row)
-    return ShareLink.objects.filter(plan__in=plans).with_maker()
+    return ShareLink.objects.filter(plan__in=plans)
 
 
 @plan_page
@@ -113,14 +112,9 @@ def extend(request: PageRequest, code: UUID, link: int) -> HttpResponse:
 @plan_page
 @require_POST
 def take_ownership(request: PageRequest, code: UUID, link: int) -> HttpResponse:
-    """Make the user the owner of a suspended share link, which reactivates it.
-
-    A link is suspended when its owner is no longer allowed to share the plan.
-    """
+    """Make the user the owner of a suspended share link, which reactivates it."""
     link_row = _get_link_to_manage(request, code, link)
-    sharing.take_link_ownership(link=link_row, by=request.user)
-    messages.success(request, f"The link “{link_row}” was reactivated, and you are now its owner.")
-    return redirect("plan-access", code)
+    return take_any_link(request, link_row) or redirect("plan-access", code)
 
 
 def _get_link_to_manage(request: PageRequest, code: UUID, pk: int) -> ShareLink:
