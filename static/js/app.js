@@ -168,6 +168,7 @@
     }
   };
   document.addEventListener("htmx:sendError", reportLostConnection);
+  document.addEventListener("htmx:timeout", reportLostConnection);
   document.addEventListener("htmx:responseError", (event) => {
     const { xhr } = event.detail;
     if (xhr.getResponseHeader("Clusterwright-Banner")) {

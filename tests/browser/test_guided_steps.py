@@ -80,3 +80,48 @@ def test_commands_are_copied_and_ticks_are_saved_or_reported_on_a_phone(scripted
 
     assert set(row.step_records.values_list("step", flat=True)) == {step.number}
     assert loads == []
+
+
+def open_step_for_each_node(page, team, alice):
+    row = job_at("design", team, alice, quick_start({"nodes": 3}))
+    step = next(
+        task for task in all_tasks(row.document) if len(task.nodes) == 3 and not task.is_done_once
+    )
+    url = reverse("plan-documents-progress", args=[row.code], query={"at": step.number})
+    sign_in(page, alice.email, url)
+    return row, step
+
+
+def test_taps_during_a_slow_request_are_all_saved(scripted, team, alice):
+    page = scripted
+    row, step = open_step_for_each_node(page, team, alice)
+    following = all_tasks(row.document)[0]
+    held = []
+    page.route(
+        "**" + reverse("plan-documents-tick", args=[row.code]),
+        lambda route: held.append(route),
+        times=1,
+    )
+
+    page.get_by_role("button", name="HV01", exact=True).click()
+    page.get_by_role("button", name="HV02", exact=True).click()
+    page.get_by_label(f"Mark as done: {following.number} ").dispatch_event("click")
+    held[0].continue_()
+
+    expect(page.locator(f"#{following.anchor} .is-done")).to_be_attached()
+    recorded = set(row.step_records.values_list("step", "node"))
+    assert {node for number, node in recorded if number == step.number} == {"HV01", "HV02"}
+
+
+def test_tick_that_gets_no_answer_is_undone(scripted, team, alice):
+    page = scripted
+    row, step = open_step_for_each_node(page, team, alice)
+    assert 0 < page.evaluate("htmx.config.timeout") < 60_000
+    page.evaluate("htmx.config.timeout = 300")
+    page.route("**" + reverse("plan-documents-tick", args=[row.code]), lambda route: None)
+    checkbox = page.get_by_label(f"Mark as done: {step.number} ")
+
+    checkbox.click()
+
+    expect(page.locator("#connection")).to_contain_text("This was not saved.")
+    expect(checkbox).not_to_be_checked()
