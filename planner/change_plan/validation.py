@@ -92,3 +92,13 @@ def _switches_to_test(target: Plan, tasks: Sequence[Task]) -> Iterator[str]:
             result = simulate_failure(target, [Component("switch", (switch.name,))])
             if result.effect == UNNOTICED:
                 yield switch.name
+
+
+def tests_storage(tasks: Sequence[Task]) -> bool:
+    """Return whether any of the tasks runs the storage tests on the finished cluster."""
+    for task in tasks:
+        if isinstance(task.work, FullValidation) or (
+            isinstance(task.work, Validate) and task.work.tests_storage
+        ):
+            return True
+    return False

@@ -31,7 +31,8 @@ from planner.documents.content.document_info import Attempt
 from planner.documents.work import work_stages
 from planner.former_wording.released_titles import SPLIT_FROM, SUCCESSORS, key_of_released_title
 
-DONE, SKIPPED = "done", "skipped"
+DONE, SKIPPED, FAILED = "done", "skipped", "failed"
+ACCEPTED = "accepted"  # The client accepts a test although it has failed.
 ONCE = ""  # used in place of a node name for a task that is done once
 FORMER_ACTIONS = {"move-stopped-vms": "import-source-vms", "recable": "move-array-cables"}
 
@@ -77,12 +78,15 @@ class Task:
 
     @property
     def is_pending(self) -> bool:
-        """Return whether the task is still pending.
+        """Return whether the task is not yet done, skipped or accepted in one of its places."""
+        return any(self._result(place) not in (DONE, SKIPPED, ACCEPTED) for place in self.places)
 
-        A task is pending until it is done or skipped on each of its nodes, or once if it has no
-        nodes.
-        """
-        return any(self._result(place) not in (DONE, SKIPPED) for place in self.places)
+    def places_with(self, result: str) -> list[str]:
+        return [place for place in self.places if self._result(place) == result]
+
+    @property
+    def is_accepted(self) -> bool:
+        return bool(self.places_with(ACCEPTED)) and not self.is_pending
 
     @property
     def ticked(self) -> dict[str, str]:
@@ -270,6 +274,8 @@ class BuildState:
     total: int
     next: Task | None
     open: int = 0
+    failed: int = 0  # These are open too.
+    accepted: int = 0
 
     def __str__(self) -> str:
         if not self.total:
@@ -283,8 +289,14 @@ class BuildState:
 def build_state(stages: Iterable[TaskGroup]) -> BuildState:
     tasks = [task for stage in stages for task in stage.tasks]
     pending = [task for task in tasks if task.is_pending]
-    done = sum(task.is_done for task in tasks)
-    return BuildState(done, len(tasks), pending[0] if pending else None, len(pending))
+    return BuildState(
+        done=sum(task.is_done for task in tasks),
+        total=len(tasks),
+        next=pending[0] if pending else None,
+        open=len(pending),
+        failed=sum(bool(task.places_with(FAILED)) for task in pending),
+        accepted=sum(task.is_accepted for task in tasks),
+    )
 
 
 def _with_attempts(groups: list[TaskGroup], attempts: Iterable[Attempt]) -> tuple[TaskGroup, ...]:
@@ -327,9 +339,13 @@ def _attempts_to_show(task: Task, attempts: Mapping[str, Attempt]) -> Mapping[st
 
     For a per-node task, ``attempts`` is returned unchanged. A task that is done only once gets a
     single attempt under the key ``ONCE``: the latest successful one, or else the latest of all.
+    A failure that a user recorded afterward outranks the success of a script on any node.
     """
     if task.nodes or not attempts:
         return attempts
+    latest = max(attempts.values(), key=lambda attempt: attempt.started)
+    if not latest.script:
+        return {ONCE: latest}
     successes_last = sorted(
         attempts.values(), key=lambda attempt: (attempt.result == DONE, attempt.started)
     )

@@ -1,5 +1,6 @@
 """Reads the marks of a job's stages from its pages, and records the work that earns them."""
 
+from dataclasses import replace
 from itertools import count
 
 from django.urls import reverse
@@ -7,11 +8,13 @@ from django.urls import reverse
 from planner.designer.quick_start import quick_start
 from planner.documents.build_progress import acceptance_progress
 from planner.models import Plan as PlanRow
+from planner.rules import check
 from planner.services.build_records import mark_tasks_complete
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
 from planner.services.validation import store_validation_report
-from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
+from planner.validation.forecast import ExpectedOutcome, forecast
+from planner.validation.report import ReportedNode, ReportedOutcome, ReportedTest, ValidationReport
 from tests.support.jobs import open_page
 from tests.support.projects import reloaded
 from tests.web.wizard.pages import Page, text_of, visit
@@ -67,16 +70,30 @@ def pass_tests(row, by, part=slice(None)):
     mark_tasks_complete(row=row, done=done, by=by)
 
 
-def upload_report(row, by, *, failed=False):
-    outcome = ReportedOutcome.FAILED if failed else ReportedOutcome.SUCCESS
-    test = ReportedTest("Network", "Validate Network Communication", outcome, "")
+def passed_report(plan):
+    """Return the validation report of a cluster that was built as planned."""
+    results = []
+    for line in forecast(plan, check(plan)).lines:
+        if line.outcome is not ExpectedOutcome.NOT_RUN:
+            results.append(ReportedTest(line.test.category, line.name, ReportedOutcome.SUCCESS, ""))
+    nodes = tuple(ReportedNode(f"{node.name}.example.org") for node in plan.nodes)
+    return ValidationReport(nodes, "", "", tuple(results))
+
+
+def store_report(row, by, report):
+    data = str(next(_report_numbers)).encode()
     store_validation_report(
-        row=reloaded(row),
-        data=str(next(_report_numbers)).encode(),
-        file_name="report.htm",
-        report=ValidationReport((), "", "", (test,)),
-        by=by,
+        row=reloaded(row), data=data, file_name="report.htm", report=report, by=by
     )
+
+
+def upload_report(row, by, *, failed=False):
+    report = passed_report(reloaded(row).document)
+    if failed:
+        test = ReportedTest("Network", "Validate Network Communication", ReportedOutcome.FAILED, "")
+        others = (result for result in report.results if result.name != test.name)
+        report = replace(report, results=(test, *others))
+    store_report(row, by, report)
 
 
 def publish_plan(row, by, status="construction"):

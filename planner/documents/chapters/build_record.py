@@ -15,6 +15,7 @@ RESULTS = {
     "failed": "Failed",
     "restart": "Restarted (incomplete)",
     "skipped": "Skipped",
+    "accepted": "Accepted by the client",
 }
 INTRODUCTION = (
     "This log shows when each step was performed, who performed it and what the result was. It "

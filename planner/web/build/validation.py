@@ -24,7 +24,12 @@ from planner.validation.report import (
     report_headline,
     report_summary,
 )
-from planner.validation.report_mismatches import CHANGED, ran_surely_before, report_mismatches
+from planner.validation.report_mismatches import (
+    CHANGED,
+    is_for_other_nodes,
+    ran_surely_before,
+    report_mismatches,
+)
 from planner.web.build.report_upload import take_report
 from planner.web.build.uploaded_reports import select_report
 from planner.web.findings.findings import LinkedFinding
@@ -183,7 +188,8 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
         **plan_page_context(opened, opened.report),
         "form": form,
         "files": [(file, report_summary(file.counts)) for file in files],
-        "headline": report_headline(selected_file.counts) if selected_file else "",
+        "headline": _headline(opened, results) if results else "",
+        "coverage": validation.coverage_of(opened.row),
         "summary": report_summary(selected_file.counts) if selected_file else "",
         "shown": selected_file,
         "results": results,
@@ -195,6 +201,12 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
         "sizes": Counter({group.key: len(group.tests) for group in groups}),
     }
     return render(request, "build/validation.html", context)
+
+
+def _headline(opened: OpenedPlan, results: ValidationReport) -> str:
+    if is_for_other_nodes(opened.plan, results):
+        return "This report is for other nodes"
+    return report_headline(results.counts)
 
 
 def _groups(

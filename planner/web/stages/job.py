@@ -50,7 +50,7 @@ class Job:
     def progress(self) -> Progress | None:
         """Return the plan's own results, which guests see too, or None until there are any."""
         progress = self._status.progress.get(self.row.pk)
-        has_results = progress and (progress.has_begun or progress.failed is not None)
+        has_results = progress and (progress.has_begun or progress.validation)
         return progress if has_results or self.stage.is_in_operation else None
 
     @property

@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 from planner.core.formatting import and_list, pluralize
 from planner.rules import Level
-from planner.services.projects.progress import Progress
+from planner.services.projects.progress import Progress, open_work
 from planner.web import navigation
 from planner.web.days import day
 from planner.web.navigation import Page
@@ -60,21 +60,28 @@ def steps_mark(progress: Progress | None, *, is_past: bool) -> Mark:
 
 
 def validation_mark(progress: Progress | None, *, is_past: bool) -> Mark:
-    if progress is None or progress.failed is None:
+    if progress is None or progress.validation is None:
         return Mark("passed" if is_past else "ahead", "No report")
-    if progress.failed:
-        return attention(f"{pluralize(progress.failed, 'test')} failed", Level.BLOCKER)
-    return Mark("done", "No test failed")
+    validation = progress.validation
+    if validation.has_passed:
+        return Mark("done", "No test failed")
+    if validation.failed:
+        return attention(f"{pluralize(len(validation.failed), 'test')} failed", Level.BLOCKER)
+    if not validation.matches_plan:
+        return attention("No report matches the plan")
+    return attention(f"{pluralize(validation.missing, 'test')} not run")
 
 
 def tests_mark(progress: Progress | None, *, is_past: bool) -> Mark:
     if progress and not progress.tests:
         return Mark("neutral", "No tests")
+    if progress and progress.failed_tests:
+        return attention(f"{pluralize(progress.failed_tests, 'test')} failed", Level.BLOCKER)
     if progress is None or progress.open_tests == progress.tests:
         return Mark("passed", "No tests recorded") if is_past else Mark("ahead", "Not started")
-    summary = (
-        f"{progress.tests - progress.open_tests} of {pluralize(progress.tests, 'test')} passed"
-    )
+    summary = f"{progress.passed_tests} of {pluralize(progress.tests, 'test')} passed"
+    if progress.accepted_tests:
+        summary += f", {progress.accepted_tests} accepted by the client"
     if progress.open_tests:
         return Mark("passed" if is_past else "current", summary)
     return Mark("done", summary)
@@ -94,14 +101,7 @@ def in_operation_text(job: Job) -> str:
 
 def operation_mark(job: Job) -> Mark:
     """Return the mark of a job that is in operation, which names what it went ahead without."""
-    clusters = job.clusters.values()
-    missing = []
-    if not clusters or any(progress.failed is None for progress in clusters):
-        missing.append("no validation report")
-    if failed := sum(progress.failed or 0 for progress in clusters):
-        missing.append(pluralize(failed, "failed validation test"))
-    if open_tests := sum(progress.open_tests for progress in clusters):
-        missing.append(pluralize(open_tests, "open test"))
+    missing = open_work(job.clusters.values()) if job.clusters else ["no validation report"]
     if missing:
         return Mark("passed", f"{in_operation_text(job)}, with {and_list(missing)}")
     return Mark("done", in_operation_text(job))

@@ -120,7 +120,7 @@ def _order(job: Job) -> Mark:
 
 def _build(job: Job) -> Mark:
     mark = steps_mark(job.progress, is_past=job.is_past_build)
-    if job.progress and job.progress.failed and mark.state == "current":
+    if job.progress and job.progress.failed_validations and mark.state == "current":
         return attention(f"{mark.summary}, and validation failed", Level.BLOCKER)
     unfinished = sum(bool(progress.open_steps) for progress in job.clusters.values())
     if mark.is_done and unfinished:
@@ -132,10 +132,11 @@ def _build(job: Job) -> Mark:
 
 def _handover(job: Job) -> Mark:
     clusters = job.clusters.values()
-    failed = sum(progress.failed or 0 for progress in clusters)
     if not job.stage.is_in_operation:
-        if failed:
+        if failed := sum(work.failed_validations for work in clusters):
             return attention(f"{pluralize(failed, 'validation test')} failed", Level.BLOCKER)
+        if failed := sum(work.failed_tests for work in clusters):
+            return attention(f"{pluralize(failed, 'acceptance test')} failed", Level.BLOCKER)
         has_no_open_step = job.has_begun and not any(work.open_steps for work in clusters)
         return Mark(
             "current" if job.is_past_build or has_no_open_step else "ahead", "Not in operation"
