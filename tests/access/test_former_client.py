@@ -220,7 +220,7 @@ def test_former_clients_guest_loses_every_permission(
     change_client()
 
     assert [action for action in Action if PlanRow.objects.allowed(former, action)] == []
-    assert PlanRow.objects.with_roles_of(former).get(pk=row.pk).guest_role is None
+    assert PlanRow.objects.with_roles_of(former).get(pk=row.pk).role is None
     assert row in PlanRow.objects.allowed(mallory, Action.EDIT)
 
 

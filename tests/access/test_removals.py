@@ -255,11 +255,11 @@ def test_reloading_keeps_a_new_invitation(row, team, owner, outsider, place):
     assert outsider.join(link)
 
 
-def test_reloading_creates_no_second_webhook_or_token(team, owner, settings):
-    settings.ACCOUNT_REAUTHENTICATION_REQUIRED = False
-    owner.account.set_unusable_password()  # so that the page does not ask for it again
+def test_reloading_creates_no_second_webhook_or_token(team, owner):
+    owner.account.set_password("a sturdy fence 42")
     owner.account.save()
     browser = User(owner.account).browser
+    browser.post(browser.get(reverse("account-api-tokens")).url, {"password": "a sturdy fence 42"})
     forms = {
         reverse("team-webhooks", args=[team.pk]): {"url": f"https://{WEBHOOK_HOST}/"},
         reverse("account-api-tokens"): {"name": "Nightly", "scope": "read", "days": 30},

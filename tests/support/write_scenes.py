@@ -48,7 +48,6 @@ ROLES = {  # the role in the team, and the role as a guest of the plan
     "guest editor": (None, Role.EDITOR),
     "guest reviewer": (None, Role.REVIEWER),
     "guest viewer": (None, Role.VIEWER),
-    "viewer invited as editor": (Role.VIEWER, Role.EDITOR),
     "stranger": (None, None),
 }
 SINGLE, OPTION, CLOSED, ACCEPTED = "single plan", "open option", "closed option", "accepted option"

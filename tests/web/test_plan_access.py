@@ -48,19 +48,16 @@ def test_user_who_lost_access_is_not_listed_as_viewing(
 
 
 @pytest.mark.parametrize(
-    ("member_role", "guest_role", "is_closed", "editable", "edits_for_team"),
+    ("role", "is_member", "is_closed", "editable", "edits_for_team"),
     [
-        ("editor", None, False, True, True),
-        ("editor", None, True, False, False),
-        ("viewer", None, False, False, False),
-        ("viewer", "editor", False, True, False),
-        (None, "editor", False, True, False),
+        ("editor", True, False, True, True),
+        ("editor", True, True, False, False),
+        ("viewer", True, False, False, False),
+        ("editor", False, False, True, False),
     ],
 )
-def test_only_editors_may_edit_an_open_plan(
-    member_role, guest_role, is_closed, editable, edits_for_team
-):
-    row = SimpleNamespace(member_role=member_role, guest_role=guest_role)
+def test_only_editors_may_edit_an_open_plan(role, is_member, is_closed, editable, edits_for_team):
+    row = SimpleNamespace(role=role, is_member=is_member)
 
     opened = OpenedPlan(row, a_plan(), allowed_actions(row), is_closed=is_closed)
 
@@ -78,7 +75,7 @@ def test_only_editors_may_edit_an_open_plan(
 )
 def test_only_an_editor_may_complete_an_unfinished_change(role, is_change, completed_in, expected):
     row = SimpleNamespace(
-        member_role=role, guest_role=None, is_planned_change=is_change, completed_in=completed_in
+        role=role, is_member=True, is_planned_change=is_change, completed_in=completed_in
     )
 
     assert OpenedPlan(row, a_plan(), allowed_actions(row)).may_complete is expected
