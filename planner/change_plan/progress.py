@@ -7,7 +7,7 @@ from itertools import pairwise
 from planner.change_plan.task import Task
 from planner.change_plan.window_groups import Group
 from planner.change_plan.work_clock import MINUTE, Span
-from planner.core.project_dates import FinishedTask
+from planner.core.project_dates import FinishedTask, Underway
 
 ANY_TIME = datetime.combine(date.min, time.min)
 
@@ -19,9 +19,13 @@ class Progress:
     """
 
     def __init__(
-        self, finished: Mapping[int, FinishedTask], groups: Sequence[Group], planned: Sequence[Span]
+        self,
+        finished: Mapping[int, FinishedTask],
+        groups: Sequence[Group],
+        planned: Sequence[Span],
+        underway: Underway | None = None,
     ) -> None:
-        self._finished = finished
+        self._finished, self._planned, self._underway = finished, planned, underway
         self._last_finished = max(finished, default=0)
         self.recorded = {
             number: _on_day(planned[number - 1], task.day) for number, task in finished.items()
@@ -64,11 +68,33 @@ class Progress:
                 moments.append(datetime.combine(finished.day, time.min) - window_minutes * MINUTE)
         return max(moments)
 
+    def open_from(self, group: Group, *, is_in_window: bool) -> datetime:
+        """Return the start of today, unless the group keeps the start on which it was begun."""
+        today = self._today_for(group)
+        if self._underway and any(task.key in self._underway.begun for task in group.tasks):
+            has_missed_window = (
+                is_in_window and self._planned[group.tasks[-1].number - 1].end < today
+            )
+            return today if has_missed_window else ANY_TIME
+        return today
+
+    def overdue_until(self, group: Group, span: Span) -> datetime | None:
+        """Return the start of today, if work that is still open should have ended before."""
+        today = self._today_for(group)
+        return today if span.end <= today else None
+
+    def _today_for(self, group: Group) -> datetime:
+        # A task that was passed over holds up nothing, because later work is already done.
+        if self._underway is None or group.tasks[-1].number <= self._last_finished:
+            return ANY_TIME
+        return datetime.combine(self._underway.today, time.min)
+
     def allows(self, group: Group, agreed_day: date) -> bool:
         """Return whether a group was planned for its agreed day, and no late work prevents that."""
         first = group.tasks[0].number
         days = [task.day for number, task in self._finished.items() if number < first]
         days.append(self._planned_starts.get(first, ANY_TIME).date())
+        days.append(self.open_from(group, is_in_window=True).date())
         return max(days) <= agreed_day
 
 

@@ -23,7 +23,7 @@ def dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None = None) -> 
     """Return the tasks of ``plan`` with their dates and windows, in their order and never split.
 
     Without ``dates``, the work starts in time for the earliest date of the window or of a
-    wave. Without that too, the windows are only numbered. The result never depends on today.
+    wave. Without that too, the windows are only numbered. Only ``dates`` can say what day it is.
     """
     if not change.tasks:
         return change
@@ -40,7 +40,9 @@ def _dated(change: ChangePlan, plan: Plan, dates: ProjectDates | None) -> Change
     groups: Sequence[Group] = scheduler.groups
     days = working_days(plan.work)
     # Recorded progress brings dates too, but only a proposal says when the work may begin.
-    counts_back = dates is None or (dates.finished and not (dates.delivery or dates.work_from))
+    counts_back = dates is None or (
+        (dates.finished or dates.underway) and not (dates.delivery or dates.work_from)
+    )
     if dates is None and (start := scheduler.own_start(days)):
         dates = ProjectDates(start)
     if dates:

@@ -65,10 +65,33 @@ class WorkClock:
 
     def take_window(self, window: MaintenanceWindow, minutes: int) -> datetime:
         """Return the start of the next open window, and use it up."""
-        if self._is_at_work and self._is_in_business_hours():
-            self.now = self._closing_time()
-        start = next_window(window, self.days, self.now, minutes)
-        return self.take_window_on(start.date(), window, minutes)
+        return self.take_window_on(self._next_window(window, minutes).date(), window, minutes)
+
+    def wait_for_quietest(self, window: MaintenanceWindow, minutes: int) -> None:
+        """Leave work that overruns the window to the weekday on which it disturbs the least."""
+        if minutes <= 60 * (window.hours or 0):
+            return
+        starts = [self._next_window(window, minutes)]
+        for _ in window.days[1:]:
+            starts.append(next_window(window, self.days, starts[-1] + MINUTE, minutes))
+        self.now = min(starts, key=lambda start: self._working_time(start, minutes))
+        self._is_at_work = False
+
+    def _next_window(self, window: MaintenanceWindow, minutes: int) -> datetime:
+        is_busy_today = self._is_at_work and self._is_in_business_hours()
+        earliest = self._closing_time() if is_busy_today else self.now
+        return next_window(window, self.days, earliest, minutes)
+
+    def _working_time(self, start: datetime, minutes: int) -> timedelta:
+        end, total = start + minutes * MINUTE, timedelta()
+        for offset in range((end.date() - start.date()).days + 1):
+            day = start.date() + offset * DAY
+            if self.days.is_working_day(day):
+                opens, closes = (
+                    datetime.combine(day, hour) for hour in (OPENING_TIME, CLOSING_TIME)
+                )
+                total += max(min(end, closes) - max(start, opens), timedelta())
+        return total
 
     def take_window_on(self, day: date, window: MaintenanceWindow, minutes: int) -> datetime:
         start = datetime.combine(day, time.fromisoformat(window.starts or "00:00"))

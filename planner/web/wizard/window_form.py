@@ -1,6 +1,6 @@
 """The form for when work can be done: the client's window, closed dates and public holidays."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import asdict, replace
 from typing import cast
 
@@ -147,7 +147,15 @@ class WindowForm(TaskForm):
             first_day=values["first_day"] and values["first_day"].isoformat(),
             holds_all_work=values.get("holds_all_work") or None,
             holds_waves=values.get("holds_waves") or None,
+            spares_working_hours=self._spares_working_hours(values["days"]),
         )
+
+    def _spares_working_hours(self, days: Collection[str]) -> bool | None:
+        """Leave a stored choice of weekdays as it is, because its dates may have been agreed."""
+        stored = self.work.window
+        if stored and set(stored.days) == set(days):
+            return stored.spares_working_hours
+        return len(days) > 1 or None
 
     def save_in(self, work: OwnWork) -> OwnWork:
         return replace(
