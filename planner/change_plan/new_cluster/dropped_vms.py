@@ -11,39 +11,46 @@ from planner.schema import Vm
 
 
 def dropped_vms(old: Plan, new: Plan) -> list[str]:
-    """Return the VMs that ``new`` lacks, unless a fixed wave moves them.
+    """Return the VMs that ``new`` lacks, unless a fixed wave moves them."""
+    missing, _ = _unmatched(old, new)
+    fixed = {name.casefold() for wave in new.work.waves for name in wave.vms}
+    return natural_sorted(name for name in missing if name.casefold() not in fixed)
 
-    A VM in a new row may be a running one under another name, so the most similar of those stays.
-    """
+
+def guessed_vms(old: Plan, new: Plan) -> dict[str, list[str]]:
+    """Map each row of which nobody recorded the origin to the running VMs that it may stand for."""
+    return _unmatched(old, new)[1]
+
+
+def _unmatched(old: Plan, new: Plan) -> tuple[list[str], dict[str, list[str]]]:
+    # A row without a record may hold running VMs under another name, so the most similar stay.
     if not new.vms:
-        return []
+        return [], {}
     successors = vm_successors(old, new)
     kept_names = set(successors.values())
     missing: dict[Vm, list[str]] = {}
     for name, instance in vm_instances(old).items():
         if name not in successors:
             missing.setdefault(instance.vm, []).append(name)
-    added_rows = [row for row in new.vms if kept_names.isdisjoint(instance_names(row))]
-    if sum(row.count for row in added_rows) >= sum(map(len, missing.values())):
-        return []
-    for row in added_rows:
-        _remove_similar(missing, row)
-    fixed = {name.casefold() for wave in new.work.waves for name in wave.vms}
-    return natural_sorted(
-        name for names in missing.values() for name in names if name.casefold() not in fixed
-    )
+    guesses = {}
+    for row in new.vms:
+        if missing and row.origin != "new" and kept_names.isdisjoint(instance_names(row)):
+            guesses[row.name] = _take_similar(missing, row)
+    return [name for names in missing.values() for name in names], guesses
 
 
-def _remove_similar(missing: dict[Vm, list[str]], added: Vm) -> None:
+def _take_similar(missing: dict[Vm, list[str]], added: Vm) -> list[str]:
     def difference(vm: Vm) -> tuple[float, float]:
         memory_gib = abs((vm.memory_gib or 0) - (added.memory_gib or 0))
         return memory_gib, abs(_disk_gib(vm) - _disk_gib(added))
 
-    for _ in range(added.count):
+    taken: list[str] = []
+    while missing and len(taken) < added.count:
         closest = min(missing, key=difference)
-        missing[closest].pop(0)
+        taken.append(missing[closest].pop(0))
         if not missing[closest]:
             del missing[closest]
+    return taken
 
 
 def _disk_gib(vm: Vm) -> float:

@@ -6,7 +6,7 @@ from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.confirmations import vm_versions
 from planner.change_plan.effect import Effect, stopping, undecided
 from planner.change_plan.model import Confirmation
-from planner.change_plan.new_cluster.dropped_vms import dropped_vms
+from planner.change_plan.new_cluster.dropped_vms import dropped_vms, guessed_vms
 from planner.change_plan.new_cluster.methods import (
     assumes_processors,
     may_lack_features,
@@ -98,6 +98,12 @@ def move_confirmations(
 
 
 def _dropped_vms(old: Plan, new: Plan) -> Iterator[Confirmation]:
+    for row, names in guessed_vms(old, new).items():
+        yield Confirmation(
+            f"same-vm:{row}",
+            f"The planned row {row} stands for {describe_vms(old, names)}, which the waves move.",
+            "In the option's VM list, enter its name today, or mark it as a new VM.",
+        )
     vms = describe_vms(old, dropped_vms(old, new))
     if vms and new.work.retire_dropped_vms:
         yield Confirmation(

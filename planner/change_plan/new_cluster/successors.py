@@ -3,15 +3,24 @@
 from planner.analysis.placement.model import instance_names, vm_instances
 from planner.core.plan import Plan
 from planner.core.rename_detection import find_renames
+from planner.core.vms import vm_by_name
 
 
 def vm_successors(old: Plan, new: Plan) -> dict[str, str]:
     """Map the names of single VMs to those in ``new``, leaving out the VMs that it lacks."""
-    new_rows = {row.name.casefold(): row for row in new.vms}
+    old_rows, new_rows = vm_by_name(old), dict(vm_by_name(new))
     for rename in find_renames(old, new, ("vms",)):
         new_rows[rename.old.casefold()] = new_rows[rename.new.casefold()]
     successors = {name: name for name in vm_instances(old) if name in vm_instances(new)}
     for row in old.vms:
-        if new_row := new_rows.get(row.name.casefold()):
+        new_row = new_rows.get(row.name.casefold())
+        if new_row is None and (row.former_name or "").casefold() not in old_rows:
+            new_row = new_rows.get((row.former_name or "").casefold())  # A rename was undone.
+        if new_row:
             successors.update(zip(instance_names(row), instance_names(new_row), strict=False))
+    for row in new.vms:
+        original = old_rows.get((row.former_name or "").casefold())
+        if original and row.name.casefold() not in old_rows:
+            remaining = [name for name in instance_names(original) if name not in successors]
+            successors.update(zip(remaining, instance_names(row), strict=False))
     return successors

@@ -79,6 +79,8 @@ def _vm_from_row(row: Vm, old_vm: Vm | None) -> Vm:
     if old_vm is None:
         return row
     vm: Vm = _fill_empty_values(row, old_vm)
+    if row.origin or row.former_name:  # Each of them replaces the other.
+        vm = replace(vm, origin=row.origin, former_name=row.former_name)
     if old_vm.count == 1 and vm.count > 1:
         return copy_as(vm, vm.name)  # This drops what several VMs cannot share, such as an address.
     return vm

@@ -13,7 +13,9 @@ from planner.core.plan import Plan
 from planner.core.references import ReferenceFault, reference_faults
 from planner.core.renaming import canonical
 from planner.core.subject_labels import position_text
+from planner.core.vm_origins import with_vm_edits_recorded
 from planner.designer.questions.name_texts import IncompleteUnitError, read_unit
+from planner.schema import Vm
 from planner.sizing.plan_limits import limit_fault
 from planner.web.forms.fields import sentence
 from planner.web.forms.part_form import PartForm
@@ -209,9 +211,20 @@ class PageForm:
             plan = follow_model_changes(plan, changed_plan)
             if message:
                 self.action_messages.append(message)
+        plan = with_vm_edits_recorded(self.plan, plan, self._renamed_vms(plan))
         if message := lost_status_message(self.plan, plan):
             self.action_messages.append(message)
         return plan
+
+    def _renamed_vms(self, plan: Plan) -> dict[str, str]:
+        renames = {}
+        for block in self.blocks:
+            if isinstance(block.original, Vm):
+                renames[block.original.name] = part_at(plan, block.spec.place).name
+        for grid in self.grids:
+            if grid.spec.kind is Vm:
+                renames |= {old: new for _, old, new in grid.grid.renames()}
+        return {old: new for old, new in renames.items() if old != new}
 
     def apply_changes(self) -> Plan:
         """Return the plan with all posted values applied. Call ``is_valid()`` first."""
