@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import NamedTuple
 
+from planner.change_plan.new_cluster.fixed_waves import wave_in_key
 from planner.core.formatting import pluralize
 from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
@@ -392,7 +393,9 @@ class TaskIndex:
         def may_match(task: Task) -> bool:
             # A change repeats its titles for each device, so a title must not overrule a key.
             keys = (plain_title(task.key), plain_title(task.former_key))
-            return not (key and task.is_in_change) or plain_title(key) in keys
+            # So does a migration, whose next wave becomes the pilot if that is gone.
+            needs_key = task.is_in_change or wave_in_key(task.key)
+            return not (key and needs_key) or plain_title(key) in keys
 
         for lookup in _lookups(step, title, script, key):
             if matches := list(filter(may_match, self._tasks.get(lookup, ()))):

@@ -22,8 +22,22 @@ class LoggedDayError(Exception):
 
 def done_tasks(row: PlanRow, plan: Plan, change: ChangePlan) -> dict[str, datetime]:
     """Map the key of each task whose steps are all done to the local time of the last one."""
-    done = {}
+    return task_progress(row, plan, change)[0]
+
+
+def started_tasks(row: PlanRow, plan: Plan, change: ChangePlan) -> set[str]:
+    """Return the keys of the tasks in which any step has been attempted."""
+    return task_progress(row, plan, change)[1]
+
+
+def task_progress(
+    row: PlanRow, plan: Plan, change: ChangePlan
+) -> tuple[dict[str, datetime], set[str]]:
+    """Return both the ``done_tasks`` and the ``started_tasks``."""
+    done, started = {}, set()
     for key, steps in _steps_by_task(row, plan, change).items():
+        if any(step.last for step in steps):
+            started.add(key)
         if all(step.is_done for step in steps):
             ends = (step.last[place].ended for step in steps for place in step.places)
             done[key] = datetime.fromisoformat(max(ends))
@@ -31,13 +45,7 @@ def done_tasks(row: PlanRow, plan: Plan, change: ChangePlan) -> dict[str, dateti
     installed_at = max((done[key] for key in arrays if key in done), default=None)
     if plan.moves_from_hosts and installed_at:  # A build plan installs all arrays in one step.
         done |= dict.fromkeys(arrays, installed_at)
-    return done
-
-
-def started_tasks(row: PlanRow, plan: Plan, change: ChangePlan) -> set[str]:
-    """Return the keys of the tasks in which any step has been attempted."""
-    steps_by_task = _steps_by_task(row, plan, change)
-    return {key for key, steps in steps_by_task.items() if any(step.last for step in steps)}
+    return done, started
 
 
 @transaction.atomic

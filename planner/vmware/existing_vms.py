@@ -1,9 +1,10 @@
 """Matches the rows of a client's VM export with the plan's VMs, and lists the excluded rows."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Self
 
+from planner.analysis.placement.model import instance_names
 from planner.core.appliance_names import WITH_VMWARE, is_appliance
 from planner.core.plan import Plan, with_migration
 from planner.core.references import reference_faults
@@ -108,13 +109,15 @@ def with_counted_vms(
     return with_powered_off(merge_inventory(plan, inventory, rules.choices, remaining_imports))
 
 
-def without_other_vms(result: MergeResult) -> MergeResult:
+def without_other_vms(result: MergeResult, moved: Collection[str] = ()) -> MergeResult:
     """Return the result of an import, without the plan's other VMs.
 
-    Named rows that were marked as physical or new stay, because no list of VMs has them.
+    Named rows that were marked as physical or new stay, because no list of VMs has them. So do the
+    ``moved`` VMs, whose sources are off or gone.
     """
     imported_names = {line.name for line in result.lines}
     kept = set(rows_of(result.plan, "physical", "new")) - set(rows_from_totals(result.plan))
+    kept |= {vm for vm in result.plan.vms if any(name in moved for name in instance_names(vm))}
     others = {vm.name for vm in result.plan.vms if vm not in kept} - imported_names
     remaining_imports = tuple(
         imported_vm for imported_vm in result.import_history if imported_vm.name not in others

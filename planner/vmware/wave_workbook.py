@@ -1,7 +1,7 @@
 """Writes the waves of a plan's dated tasks as a workbook."""
 
 import datetime
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from planner.analysis.placement.model import vm_instances
 from planner.analysis.unnamed_vms import describe_vms, unnamed_vms
@@ -17,6 +17,7 @@ from planner.vm_moves.obstacles import OBSTACLES, ObstacleLevel
 from planner.vmware.listed_waves import ListedWave, kept_host_notes, listed_waves, used_methods
 
 Row = tuple[str | float, ...]
+Done = Mapping[str, datetime.date]  # the days of the finished tasks, by key
 WAVE_HEADS = (
     *("Wave", "Name", "Date", "Start", "End", "Applications", "VMs", "Data GiB"),
     *("Copying, hours", "Longest downtime, hours", "Before the wave", "Room left GiB"),
@@ -39,26 +40,28 @@ CHECK_COPY = (
 )
 
 
-def wave_workbook(plan: Plan, change: ChangePlan) -> bytes:
+def wave_workbook(plan: Plan, change: ChangePlan, done: Done) -> bytes:
     """Return waves.xlsx. A date, size or downtime that is not known leaves its cell empty."""
     waves = listed_waves(change)
+    vm_rows = (row for wave in waves for row in _vm_rows(change, wave, done))
+    step_rows = (row for wave in waves for row in _step_rows(plan, wave, done))
     tables = [
         ExportTable("Waves", WAVE_HEADS, (_wave_row(change, wave) for wave in waves)),
-        ExportTable("VMs", VM_HEADS, (row for wave in waves for row in _vm_rows(change, wave))),
-        ExportTable("Steps", STEP_HEADS, (row for wave in waves for row in _step_rows(plan, wave))),
+        ExportTable("VMs", VM_HEADS, vm_rows),
+        ExportTable("Steps", STEP_HEADS, step_rows),
         ExportTable("Method", ("", ""), _method_rows(plan, change)),
     ]
     if change.keeps_hosts:  # A wave then depends on the nodes that join before it.
-        tables.append(ExportTable("Tasks", TASK_HEADS, _task_rows(change)))
+        tables.append(ExportTable("Tasks", TASK_HEADS, _task_rows(change, done)))
     return write_workbook(*tables)
 
 
-def _task_rows(change: ChangePlan) -> Iterator[Row]:
+def _task_rows(change: ChangePlan, done: Done) -> Iterator[Row]:
     notes = kept_host_notes(change)
     for task in change.tasks:
         days = (_day(task.starts_on), _day(task.ends_on))
         note = " ".join(notes.get(task.number, ()))
-        yield (task.number, task.title, *days, task.downtime_label, note, "")
+        yield (task.number, task.title, *days, task.downtime_label, note, _day(done.get(task.key)))
 
 
 def _wave_row(change: ChangePlan, wave: ListedWave) -> Row:
@@ -98,7 +101,7 @@ def _applications(source: Plan, work: MoveVms) -> str:
     return ", ".join(dict.fromkeys(names))
 
 
-def _vm_rows(change: ChangePlan, wave: ListedWave) -> Iterator[Row]:
+def _vm_rows(change: ChangePlan, wave: ListedWave, done: Done) -> Iterator[Row]:
     """Yield each VM under the plan's name for it, by which an upload of the sheet finds it."""
     source = change.tasks[0].before
     instances = vm_instances(source)
@@ -119,7 +122,7 @@ def _vm_rows(change: ChangePlan, wave: ListedWave) -> Iterator[Row]:
             round(member.data_gib, 1) if member.is_size_known else "",
             _downtime_hours(wave.task),
             *_describe_issues(member),
-            "",
+            _day(done.get(wave.task.key)),
             METHODS[member.method].title,
             PLACEHOLDER if member.name in unnamed_vms(source) else "",
         )
@@ -139,7 +142,7 @@ def _describe_issues(member: WaveMember) -> tuple[str, str]:
     return "; ".join(blockers), "; ".join(others)
 
 
-def _step_rows(plan: Plan, wave: ListedWave) -> Iterator[Row]:
+def _step_rows(plan: Plan, wave: ListedWave, done: Done) -> Iterator[Row]:
     """Yield a wave's checklist. It has only the dates and times that the task has."""
     task = wave.task
     start = (_day(task.starts_on), _time(task.starts_at))
@@ -156,12 +159,12 @@ def _step_rows(plan: Plan, wave: ListedWave) -> Iterator[Row]:
         end = (_day(copied_at.date() if copied_at else None), _time(copied_at))
         steps.append((*end, CHECK_COPY))
     steps.append((*end, "Add each VM to backup and monitoring, and run its first backup."))
+    for step in steps:
+        yield (wave.number, *step, "", _day(done.get(task.key)))
     if wave.work.keeps_source:
         end_of_rollback = "the rollback ends" if task.sides else "the existing hosts are retired"
         text = f"Keep the source VMs powered off and unchanged until {end_of_rollback}."
-        steps.append((_day(wave.kept_until), "", text))
-    for step in steps:
-        yield (wave.number, *step, "", "")
+        yield (wave.number, _day(wave.kept_until), "", text, "", "")
 
 
 def _preparations(wave: ListedWave) -> Iterator[str]:

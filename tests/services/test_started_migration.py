@@ -16,7 +16,7 @@ from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.models import StepRecord
 from planner.schema import FixedWave, MigrationChoices, OwnWork, StepNote
 from planner.services.plans.saving import create_plan
-from planner.services.plans.started_waves import started_waves
+from planner.services.plans.wave_records import started_waves
 from tests.support.kept_hosts import three_esxi_hosts
 from tests.support.projects import reloaded, save
 from tests.support.stored import now

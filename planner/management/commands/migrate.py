@@ -36,6 +36,8 @@ class Command(migrate.Command):
             elif target in squashed.replaces and not skips_migrating:
                 self._step_into(squashed, options)
         super().handle(*args, **options)
+        if not (options["app_label"] or options["plan"] or options["check_unapplied"]):
+            _complete_records()
 
     def migration_progress_callback(
         self, action: str, migration: Any = None, fake: bool = False
@@ -61,3 +63,10 @@ class Command(migrate.Command):
             # Earlier versions would refuse to back up a database that has this unknown record.
             executor.recorder.record_unapplied("planner", SQUASHED)
             executor.migrate([next_to_last], fake=options["fake"])
+
+
+def _complete_records() -> None:
+    """Fill in what needs today's code, which a migration must not import."""
+    from planner.services.plans.wave_records import fill_earlier_records  # loads the rules
+
+    fill_earlier_records()

@@ -1,39 +1,44 @@
 """Keeps a save from changing the waves on which somebody has already worked."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import date
-
-from django.db.models import Q
+from typing import NamedTuple
 
 from planner.change_plan import ChangePlan, change_plan, dated_tasks
 from planner.change_plan.kept_hosts.started_turns import turns_reached
 from planner.change_plan.new_cluster.dropped_vms import with_retirement_decided
 from planner.change_plan.new_cluster.fixed_waves import (
-    WAVE_IN_STEP_KEY,
     edited_waves,
+    vms_by_wave,
     wave_contents,
     waves_in_keys,
     with_dates_kept,
     with_methods_kept,
     with_waves_kept,
 )
-from planner.change_plan.new_cluster.wave_names import MIGRATION_STEP
 from planner.change_plan.work import BuildCluster
 from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
 from planner.models import Plan as PlanRow
 from planner.schema import StartedTurn
 from planner.services.build_records import records_of
-from planner.services.clients.client_change import since_client_change
 from planner.services.done_tasks import done_tasks, started_tasks
 from planner.services.plans.revisions import plan_as_of
+from planner.services.plans.wave_records import recorded_vms, started_waves, with_started_vms
 
 
-def started_waves(row: PlanRow) -> set[str]:
-    is_for_wave = Q(key__contains=WAVE_IN_STEP_KEY) | Q(key__startswith=MIGRATION_STEP)
-    records = since_client_change(row.step_records.filter(is_for_wave), row)
-    return waves_in_keys(records.values_list("key", flat=True))
+class WaveProgress(NamedTuple):
+    started: Collection[str]  # names
+    finished: Collection[str]  # the keys of tasks
+    recorded: Mapping[str, frozenset[str]]
+
+
+def wave_progress(row: PlanRow) -> WaveProgress:
+    started, plan = started_waves(row), row.document
+    if not started:
+        return WaveProgress((), (), {})
+    return WaveProgress(started, done_tasks(row, plan, change_plan(plan)), recorded_vms(row))
 
 
 def started_turns(row: PlanRow, plan: Plan) -> tuple[StartedTurn, ...]:
@@ -59,7 +64,7 @@ def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool 
     """
     if new == old:
         return new
-    new = with_retirement_decided(new)
+    new = with_retirement_decided(with_started_vms(row, old, new))
     if not old.has_tasks or old.is_change != new.is_change:
         return new
     started = started_waves(row)
@@ -70,11 +75,26 @@ def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool 
     if not is_restored:
         edited = edited_waves(old.work) & edited_waves(new.work)
         names |= edited - {wave.name for wave in new.work.waves}
-    new = with_waves_kept(old, new, names)
+    new = with_waves_kept(old, new, names - _corrected_waves(row, old, new, started))
     new = with_methods_kept(old, new, names, started)
     redated = set() if is_restored else _redated_waves(old, new)
     days = _days_to_keep(row, old, new, started - redated)
     return with_dates_kept(new, names, days) if days else new
+
+
+def _corrected_waves(row: PlanRow, old: Plan, new: Plan, started: Collection[str]) -> set[str]:
+    """Return the started waves that the edit brings closer to their record."""
+    edited = [
+        wave for wave in new.work.waves if wave.name in started and wave not in old.work.waves
+    ]
+    records = recorded_vms(row) if edited else {}
+    corrected = set()
+    for wave in edited:
+        held, vms = vms_by_wave(old).get(wave.name, frozenset()), set(wave.vms)
+        recorded = records.get(wave.name, held)
+        if vms != held and held & recorded <= vms <= held | recorded:
+            corrected.add(wave.name)
+    return corrected
 
 
 def _redated_waves(old: Plan, new: Plan) -> set[str]:

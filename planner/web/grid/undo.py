@@ -60,6 +60,7 @@ CLIENT_CHANGED = {
     ),
 }
 REGROUPED = "Waves with progress or edits keep their VMs. Only the other VMs were regrouped."
+KEPT_VMS = "VMs whose wave has started stay in the plan, so they were not removed."
 MAX_REASONS = 3  # maximum number of listed reasons why an undo failed
 
 
@@ -72,6 +73,8 @@ def message_saved(request: PageRequest, saved: Saved) -> None:
         message_done(request, saved.row, message, plan=saved.plan)
     else:
         messages.success(request, message)
+    if saved.keeps_moved_vms:
+        messages.warning(request, KEPT_VMS)
     if saved.client_change:
         text = CLIENT_CHANGED[saved.client_change].format(client=saved.plan.client.name)
         is_different = saved.client_change is ClientChange.DIFFERENT

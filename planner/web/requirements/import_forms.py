@@ -18,6 +18,7 @@ from planner.importers.vms.files import (
 from planner.importers.vms.inventory import Inventory, SourceRule
 from planner.importers.vms.physical_servers import HEADERS, PhysicalList, read_physical_servers
 from planner.importers.vms.selection import LEFT_OUT, POWER, ImportChoices, exclusion_check
+from planner.vmware.existing_vms import CountRules
 from planner.web.forms.upload_form import FilesField, FilesInput, UploadForm
 from planner.web.list_preview import posted_files
 from planner.web.rate_limits import within_limit
@@ -163,13 +164,13 @@ class ImportChoicesForm(forms.Form):
         inventory: Inventory,
         plan: Plan,
         has_earlier_imports: bool,
-        with_off: bool,
+        rules: CountRules,
         replaces: bool,
     ) -> None:
         """Build the fields that apply to the parsed VM export ``inventory`` and to the plan.
 
-        ``with_off`` and ``replaces`` are the defaults for including powered-off VMs and for
-        replacing the plan's VMs.
+        ``rules`` hold the earlier choice of clusters and power states, and ``replaces`` is the
+        default for replacing the plan's VMs.
         """
         self.inventory = inventory
         self.plan = plan
@@ -180,7 +181,7 @@ class ImportChoicesForm(forms.Form):
         if is_complete:
             form_data = submitted
         else:
-            form_data = _default_form_data(inventory, plan, self.lists, with_off=with_off)
+            form_data = _default_form_data(inventory, plan, self.lists, rules)
             form_data["replaces"] = form_data["again"] = "on" if replaces else ""
             for name, texts in submitted.lists():
                 form_data.setlist(name, texts)
@@ -352,7 +353,7 @@ def _offered_rules(inventory: Inventory) -> list[SourceRule]:
 
 
 def _default_form_data(
-    inventory: Inventory, plan: Plan, lists: CheckboxLists, *, with_off: bool
+    inventory: Inventory, plan: Plan, lists: CheckboxLists, rules: CountRules
 ) -> QueryDict:
     """Return the default VM import options as form data, as if the user had submitted them.
 
@@ -361,11 +362,13 @@ def _default_form_data(
     defaults = QueryDict(mutable=True)
     defaults["leave_out"] = ", ".join(LEFT_OUT)
     defaults["one_disk"] = "on"
-    defaults.setlist("clusters", [str(index) for index in range(len(lists["clusters"]))])
-    states = enumerate(lists["power"])
+    clusters = list(enumerate(lists["clusters"]))
+    chosen = [cluster for cluster in clusters if cluster[1] not in rules.other_clusters]
+    defaults.setlist("clusters", [str(index) for index, _ in chosen or clusters])
+    states, with_off = enumerate(lists["power"]), rules.with_off
     defaults.setlist("power", [str(index) for index, state in states if with_off or state != "off"])
-    rules = enumerate(_offered_rules(inventory))
-    defaults.setlist("apart", [str(index) for index, rule in rules if rule.apart])
+    offered = enumerate(_offered_rules(inventory))
+    defaults.setlist("apart", [str(index) for index, rule in offered if rule.apart])
     if plan.oldest_version != VERSION_WITHOUT_VHDX:
         defaults["format"] = "vhdx"
     if inventory.by_hand:

@@ -7,7 +7,7 @@ from django.contrib import messages
 from planner.analysis.placement.model import instance_names
 from planner.change_plan.new_cluster.fixed_waves import planned_waves
 from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.started_waves import started_waves
+from planner.services.plans.wave_records import started_waves
 from planner.vm_moves.appliances import (
     conversion_warning,
     converted_appliances,

@@ -4,6 +4,7 @@ from functools import partial
 from uuid import UUID
 
 from django.contrib import messages
+from django.db import transaction
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_http_methods
@@ -13,7 +14,9 @@ from planner.change_plan.new_cluster.fixed_waves import is_regrouped, planned_wa
 from planner.core.formatting import date
 from planner.models import Action, Plan as PlanRow
 from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.started_waves import started_waves
+from planner.services.plans.shared_changes import lock_project
+from planner.services.plans.started_waves import wave_progress
+from planner.services.plans.wave_records import add_moved_vms
 from planner.services.project_dates import project_dates
 from planner.web.http import PageRequest
 from planner.web.own_work import render_form, save_form
@@ -37,13 +40,13 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         raise Http404
     if not opened.plan.has_tasks:
         return redirect(tasks_url(opened.row))
-    build = partial(WaveForm, dates=project_dates(opened.row), started=started_waves(opened.row))
+    build = partial(WaveForm, dates=project_dates(opened.row), progress=wave_progress(opened.row))
     form = current_form(request, opened, build)
     if form is None or not form.is_bound:
         return redirect(tasks_url(opened.row, task=request.GET.get("key", "")))
     if _is_outdated(request, opened, form) and not form.is_held_back:
         form.hold_back(WAVES_CHANGED)
-    if is_post and save_form(request, opened, form):
+    if is_post and _save(request, opened, form):
         saved = PlanRow.objects.get(pk=opened.row.pk)
         if reason := _unmet_date(saved, form):
             messages.warning(request, reason)
@@ -51,6 +54,18 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
             messages.info(request, "Nothing was changed. Select another wave or date first.")
         return redirect(tasks_url(opened.row, task=_wave_to_show(form)))
     return render_form(request, opened, form, tasks_url(opened.row, task=form.task_key))
+
+
+@transaction.atomic
+def _save(request: PageRequest, opened: OpenedPlan, form: WaveForm) -> bool:
+    """Save the waves, together with the record of any VMs that moved with a finished one."""
+    if form.is_valid():
+        for wave, vms in form.late_vms().items():
+            lock_project(opened.row)
+            add_moved_vms(row=opened.row, wave=wave, vms=vms, by=request.user)
+    is_saved = save_form(request, opened, form)
+    transaction.set_rollback(not is_saved)
+    return is_saved
 
 
 def _unmet_date(row: PlanRow, form: WaveForm) -> str:

@@ -1,6 +1,6 @@
 """The form that moves a wave's VMs to other waves, and gives the wave an earliest date."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -17,8 +17,10 @@ from planner.change_plan.new_cluster.wave_editing import (
 )
 from planner.change_plan.new_cluster.wave_members import WaveMember
 from planner.core.formatting import date, join_names, storage_size
+from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.schema import OwnWork
+from planner.services.plans.started_waves import WaveProgress
 from planner.web.forms.planned_day import PlannedDayField
 from planner.web.own_work import WorkForm
 
@@ -26,6 +28,10 @@ VM_PREFIX = "vm:"
 NEW_WAVE = "new"  # The other choices are task keys.
 MAX_WAVES_PER_SELECT = 12
 MAX_SELECTS = 25
+DID_THEY_MOVE = (
+    "That wave is done, so its VMs count as migrated, and their sources will be deleted. Confirm "
+    "the move, or select an open wave."
+)
 TARGET_IS_GONE = "That wave has started or no longer exists. Select another one."
 
 
@@ -57,20 +63,20 @@ class WaveForm(WorkForm):
         query: QueryDict,
         plan: Plan,
         dates: ProjectDates | None,
-        started: Collection[str],
+        progress: WaveProgress,
     ) -> None:
         self.task_key = (data or query).get("key", "")
         super().__init__(data, initial={"key": self.task_key})
         self.plan = self.edited_plan = plan
-        self.started = started
+        self.progress = progress
         self.change = dated_tasks(plan, dates)
         self.waves = {wave.key: wave for wave in self.change.vm_moves}
         self.wave = self.waves.get(self.task_key)
-        self.has_started = self.wave is not None and self.wave.name in started
+        self.has_started = self.wave is not None and self.wave.name in progress.started
         self.members = list(self._members())
         is_long = len(self.waves) > MAX_WAVES_PER_SELECT or len(self.members) > MAX_SELECTS
         self.has_checkboxes = "target" in data if data else is_long
-        self.moves_vms = bool(self._posted_vms()) or bool(self.wave and self._is_open(self.wave))
+        self.moves_vms = bool(self._posted_vms()) or bool(self.wave and self._may_leave(self.wave))
         if self.moves_vms:
             self._ask_for_waves()
         if self.wave or self.data.get("not_before"):
@@ -78,6 +84,12 @@ class WaveForm(WorkForm):
                 label="Earliest date for this wave",
                 required=False,
                 initial=self.wave and self.wave.not_before,
+            )
+        if data and (late_vms := self.late_vms()):
+            names = join_names(vm for vms in late_vms.values() for vm in vms)
+            self.fields["has_moved"] = forms.BooleanField(
+                label=f"Yes, {names} really moved with that wave",
+                error_messages={"required": DID_THEY_MOVE},
             )
         if data:
             self._fill_missing_choices(data.copy())
@@ -94,7 +106,28 @@ class WaveForm(WorkForm):
                     yield member, wave
 
     def _is_open(self, wave: MoveVms) -> bool:
-        return bool(wave.members) and not wave.volumes and wave.name not in self.started
+        return bool(wave.members) and not wave.volumes and wave.name not in self.progress.started
+
+    def _is_finished(self, wave: MoveVms) -> bool:
+        return not wave.volumes and wave.key in self.progress.finished
+
+    def _may_leave(self, wave: MoveVms) -> bool:
+        return self._is_open(wave) or bool(self._unrecorded_vms(wave))
+
+    def _unrecorded_vms(self, wave: MoveVms) -> set[str]:
+        return set(wave.vms) - self.progress.recorded.get(wave.name, set(wave.vms))
+
+    def late_vms(self) -> dict[str, list[str]]:
+        """Return the VMs that are to join a finished wave, by its name."""
+        targets = ((self.waves.get(key), vm) for vm, key in self.targets.items())
+        return by_key((wave.name, vm) for wave, vm in targets if wave and self._is_finished(wave))
+
+    def _locked_waves(self) -> set[str]:
+        """Return the started waves, apart from those whose record this edit follows."""
+        locked = set(self.progress.started) - self.late_vms().keys()
+        if self.wave and self.targets.keys() <= self._unrecorded_vms(self.wave):
+            locked.discard(self.wave.name)
+        return locked
 
     def _ask_for_waves(self) -> None:
         if self.has_checkboxes:
@@ -115,8 +148,10 @@ class WaveForm(WorkForm):
     def _choices(self, current: MoveVms | None = None) -> Iterator[tuple[str, str]]:
         for number, task in enumerate(self.change.waves, start=1):
             wave = self.waves[task.key]
-            if wave is current or self._is_open(wave):
-                name = f"Wave {number}" if self.plan.moves_from_hosts else f"Task {task.number}"
+            name = f"Wave {number}" if self.plan.moves_from_hosts else f"Task {task.number}"
+            if self._is_finished(wave):
+                yield task.key, f"{name}, done"
+            elif wave is current or self._is_open(wave):
                 yield task.key, f"{name}, on {date(task.starts_on)}" if task.starts_on else name
 
     def _fill_missing_choices(self, data: QueryDict) -> None:
@@ -172,7 +207,9 @@ class WaveForm(WorkForm):
         names = {key: wave.name for key, wave in self.waves.items()}
         moves = {vm: names.get(choice) for vm, choice in self.targets.items()}
         try:
-            self.edited_plan = self._with_date(with_vms_moved(self.plan, moves, self.started))
+            self.edited_plan = self._with_date(
+                with_vms_moved(self.plan, moves, self._locked_waves())
+            )
         except WaveEditError as error:
             raise forms.ValidationError(str(error)) from None
 

@@ -1,0 +1,39 @@
+"""Holds back the steps that delete or erase sources until the earlier waves have been recorded."""
+
+from collections.abc import Iterable
+
+from planner.change_plan import Task as PlannedTask, change_plan
+from planner.change_plan.kept_hosts.work import ReuseHost
+from planner.change_plan.new_cluster.fixed_waves import waves_in_keys
+from planner.change_plan.work import RetireCluster, RetireHosts
+from planner.core.plan import Plan
+from planner.documents.build_progress import Task
+
+DELETING_WORK = (RetireHosts, RetireCluster, ReuseHost)
+
+
+def unmoved_vms(plan: Plan, task: Task, open_tasks: Iterable[Task]) -> str:
+    """Describe the VMs that a step would destroy although they have not moved, or return ""."""
+    owner = _owner(plan, task)
+    if owner is None or not isinstance(owner.work, DELETING_WORK):
+        return ""
+    steps = (other.step for other in open_tasks if other.step)
+    open_waves = waves_in_keys(step.key for step in steps if not (step.optional or step.is_own))
+    change = change_plan(plan)
+    waves = []
+    for wave_task, wave in zip(change.waves, change.vm_moves, strict=True):
+        if wave_task.number < owner.number and wave.name in open_waves:
+            waves.append(wave)
+    if not waves:
+        return ""
+    return change.describe_vms([vm for wave in waves for vm in wave.vms]) or "the VMs"
+
+
+def _owner(plan: Plan, task: Task) -> PlannedTask | None:
+    if not plan.has_tasks or task.step is None or task.step.is_handover:
+        return None
+    change = change_plan(plan)
+    number = task.number.partition(".")[0]
+    if plan.is_change:
+        return change.tasks[int(number) - 1] if number.isdecimal() else None
+    return change.find(task.step.task_key)

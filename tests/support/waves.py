@@ -1,0 +1,61 @@
+"""Imports exports into a migration, and records its waves, through the pages."""
+
+from dataclasses import replace
+from functools import cache
+
+from django.urls import reverse
+
+from clusterwright import quick_start
+from planner.change_plan import change_plan
+from planner.importers.vms.inventory import Inventory, SourceVm
+from planner.models.import_vms import ImportOrigin
+from planner.schema import MigrationChoices
+from planner.services.done_tasks import done_tasks
+from planner.services.vm_uploads import hold_inventory
+from tests.support.pages import form_data
+from tests.support.progress import open_progress
+from tests.support.projects import reloaded
+
+
+@cache
+def empty_migration():
+    plan = quick_start({"scenario": "vmware_migration", "nodes": 2})
+    return replace(plan, migration=MigrationChoices(max_vms_per_wave=4))
+
+
+def import_export(web, row, names, *, powered_off=(), clusters=None, choices=None):
+    """Import these VMs from the Workload step, which replaces those of the plan by default."""
+    machines = []
+    for number, name in enumerate(names, start=2):
+        machine = SourceVm(number, name, key=f"id:{name}", vcpus=2, memory_gib=4, together_gib=80)
+        power = "off" if name in powered_off else "on"
+        machines.append(replace(machine, power=power, cluster=(clusters or {}).get(name, "Main")))
+    row = reloaded(row)
+    upload = hold_inventory(
+        row=row,
+        by=row.project.owner,
+        inventory=Inventory("RVTools", tuple(machines)),
+        file_name="export.xlsx",
+        origin=ImportOrigin.WORKLOAD,
+    )
+    url = reverse("plan-requirements-import-review", args=[row.code, upload.code])
+    return web.post(url, form_data(web.get(url), "apply") | (choices or {}), follow=True)
+
+
+def waves(row):
+    return {wave.name: set(wave.vms) for wave in change_plan(reloaded(row).document).vm_moves}
+
+
+def record_wave(web, row, name):
+    progress = open_progress(web, row)
+    key = f"move_vms.{name}"
+    steps = (task for task in progress.steps if task.key.endswith(key) or task.step.task_key == key)
+    return progress.tick(*(task.number for task in steps))
+
+
+def migrated(row):
+    """Return the VMs of the waves that Waves shows as done."""
+    row = reloaded(row)
+    change = change_plan(row.document)
+    done = done_tasks(row, row.document, change)
+    return {vm for wave in change.vm_moves if wave.key in done for vm in wave.vms}

@@ -1,0 +1,195 @@
+"""A VM counts as migrated only if its wave held it when the wave was recorded."""
+
+from dataclasses import replace
+from io import BytesIO
+
+import pytest
+from django.contrib import messages
+from django.core.management import call_command
+from django.urls import reverse
+from openpyxl import load_workbook
+
+from planner.core.paths import change_part
+from planner.models import StepRecord
+from planner.schema import FixedWave, MigrationChoices
+from planner.services.plans.saving import create_plan
+from planner.services.plans.today import create_project
+from tests.second_week.projects import replacement
+from tests.support.jobs import main_text, open_page
+from tests.support.progress import open_progress
+from tests.support.projects import reloaded, save
+from tests.support.stages import submit
+from tests.support.waves import empty_migration, import_export, migrated, record_wave, waves
+
+pytestmark = pytest.mark.django_db
+
+NAMES = [f"App{letter}" for letter in "ABCDEFGHIJKL"]
+
+
+@pytest.fixture
+def row(web, team, alice):
+    """A migration of twelve imported VMs, whose pilot has been recorded."""
+    row = create_plan(team=team, plan=empty_migration(), by=alice)
+    import_export(web, row, NAMES)
+    record_wave(web, row, "pilot")
+    return row
+
+
+def last_task_step(web, row, key="retire-vcenter"):
+    return next(step for step in open_progress(web, row).steps if step.key.startswith(key))
+
+
+def test_second_import_keeps_the_migrated_vms_and_marks_no_other(web, row):
+    pilot = waves(row)["pilot"]
+
+    page = import_export(web, row, NAMES, powered_off=pilot)
+
+    assert migrated(row) == pilot == waves(row)["pilot"]
+    assert sorted(vm.name for vm in reloaded(row).document.vms) == NAMES
+    assert reloaded(row).document.powered_off_vms is None
+    assert page.status_code == 200
+
+
+def test_migrated_vms_stay_although_an_export_lacks_them(web, row):
+    pilot = waves(row)["pilot"]
+
+    import_export(web, row, [name for name in NAMES if name not in pilot][:-1])
+
+    assert migrated(row) == pilot
+    assert len(reloaded(row).document.vms) == len(NAMES) - 1
+
+
+@pytest.mark.parametrize("edit", ["remove", "mark as new"])
+def test_no_edit_drops_a_migrated_vm(row, alice, edit):
+    pilot = waves(row)["pilot"]
+
+    def change(plan):
+        if edit == "remove":
+            return replace(plan, vms=tuple(vm for vm in plan.vms if vm.name not in pilot))
+        return change_part(plan, f"vms/{min(pilot)}", origin="new")
+
+    save(row, alice, change)
+
+    assert migrated(row) == pilot
+
+
+def test_renamed_and_resized_vm_is_still_migrated(web, row):
+    name, *others = waves(row)["pilot"]
+    page = open_page(web, "plan-wizard", row, "workload")
+
+    typed = {page.name_of(f"{name}: name"): "Ledger", page.name_of(f"{name}: memory"): "6"}
+    page.apply(**typed)
+
+    assert migrated(row) == {"Ledger", *others}
+    assert len(reloaded(row).document.vms) == len(NAMES)
+
+
+def move_to(web, row, vm, wave, **answer):
+    source = next(name for name, vms in waves(row).items() if vm in vms)
+    data = {"key": f"move_vms.{source}", f"vm:{vm}": f"move_vms.{wave}", **answer}
+    url = reverse("plan-tasks-wave", args=[row.code])
+    return web.post(url, {"version": reloaded(row).version, **data})
+
+
+def test_vm_joins_a_finished_wave_only_after_a_yes(web, row):
+    pilot, vm = waves(row)["pilot"], min(waves(row)["wave-2"])
+
+    question = move_to(web, row, vm, "pilot")
+
+    assert migrated(row) == pilot
+    assert "Wave 1, done" in question.text
+    assert 'name="has_moved"' in question.text
+
+    move_to(web, row, vm, "pilot", has_moved="on")
+    assert migrated(row) == {*pilot, vm}
+
+
+@pytest.mark.parametrize("job", ["migration", "replacement"])
+def test_sources_are_not_deleted_before_every_wave_is_recorded(web, row, team, alice, job):
+    key = "retire-vcenter"
+    if job == "replacement":
+        row, key = create_project(team=team, plan=replacement(), by=alice), "confirm-empty"
+    *earlier, last = waves(row)
+    for name in earlier:
+        record_wave(web, row, name)
+    step = last_task_step(web, row, key)
+
+    refused = open_progress(web, row).tick(step.number)
+
+    assert step.number not in refused.done
+    assert "not been recorded" in refused.messages(messages.WARNING)
+    assert open_page(web, "plan-documents-progress", row, at=step.number).texts("//*[@id='held']")
+
+    record_wave(web, row, last)
+    assert step.number in open_progress(web, row).tick(step.number).done
+
+
+def as_recorded_by_version_1_9(row):
+    row.step_records.update(vms=None)
+    version = reloaded(row).version
+    call_command("migrate", verbosity=0)
+    assert reloaded(row).version == version
+
+
+def test_upgrade_stores_the_vms_of_earlier_waves_under_their_current_names(row, alice):
+    name, *others = waves(row)["pilot"]
+    save(row, alice, lambda plan: change_part(plan, f"vms/{name}", name="Ledger"))
+
+    as_recorded_by_version_1_9(row)
+
+    assert set(StepRecord.objects.get(key="migrate:the pilot").vms) == {"Ledger", *others}
+    assert migrated(row) == {"Ledger", *others}
+
+
+@pytest.mark.parametrize("has_moved", [True, False])
+def test_wave_that_differs_from_its_record_must_be_confirmed(
+    web, row, alice, monkeypatch, has_moved
+):
+    pilot = waves(row)["pilot"]
+    with monkeypatch.context() as earlier_version:
+        for module in ("saving", "revision_storage"):
+            name = f"planner.services.plans.{module}.with_started_waves"
+            earlier_version.setattr(name, lambda row, old, new, **_: new)
+        save(row, alice, lambda plan: replace(plan, migration=MigrationChoices(max_vms_per_wave=1)))
+        added = min(set(NAMES) - pilot)
+        fixed = [{"name": "pilot", "vms": (*sorted(pilot), added)}]
+        save(row, alice, lambda plan: with_fixed(plan, fixed))
+    as_recorded_by_version_1_9(row)
+
+    assert migrated(row) == set()
+    page = open_page(
+        web, "plan-documents-progress", row, at=last_task_step(web, row, "migrate:").number
+    )
+    assert added in page.texts("//*[@id='other-vms']")[0]
+
+    if not has_moved:
+        move_to(web, row, added, "wave-2")
+    else:
+        submit(page, "Done")
+    assert migrated(row) == ({*pilot, added} if has_moved else pilot)
+    assert "recorded with other VMs" not in main_text(
+        open_page(web, "plan-documents-progress", row)
+    )
+
+
+def with_fixed(plan, fixed):
+    return replace(plan, work=replace(plan.work, waves=tuple(FixedWave(**wave) for wave in fixed)))
+
+
+def test_workbook_shows_which_vms_are_done(web, row):
+    response = web.get(reverse("plan-move-workbook", args=[row.code]))
+
+    header, *lines = load_workbook(BytesIO(response.content))["VMs"].values
+    done = {line[header.index("VM")] for line in lines if line[header.index("Done")]}
+    assert done == waves(row)["pilot"]
+
+
+def test_next_import_starts_from_the_clusters_that_were_chosen(web, team, alice):
+    row = create_plan(team=team, plan=empty_migration(), by=alice)
+    clusters = dict.fromkeys(NAMES[:4], "DMZ")
+    import_export(web, row, NAMES, clusters=clusters, choices={"clusters": ["0"]})
+    chosen = {vm.name for vm in reloaded(row).document.vms}
+
+    import_export(web, row, NAMES, clusters=clusters)
+
+    assert {vm.name for vm in reloaded(row).document.vms} == chosen != set(NAMES)
