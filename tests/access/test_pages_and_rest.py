@@ -31,8 +31,8 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cluster_reports_he
 
 NOBODY = set()
 TEAM_EDITORS = {"owner", "editor"}
-EDITORS = TEAM_EDITORS | {"guest editor", "viewer invited as editor"}
-TEAM = TEAM_EDITORS | {"reviewer", "viewer", "viewer invited as editor"}
+EDITORS = TEAM_EDITORS | {"guest editor"}
+TEAM = TEAM_EDITORS | {"reviewer", "viewer"}
 COMMENTERS = EDITORS | {"reviewer", "guest reviewer"}
 READERS = set(ROLES) - {"stranger"}
 

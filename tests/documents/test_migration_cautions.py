@@ -30,7 +30,7 @@ def instant_recovery(*vms, **choices):
 
 
 def sheet(plan, name):
-    book = openpyxl.load_workbook(io.BytesIO(wave_workbook(plan, change_plan(plan))))
+    book = openpyxl.load_workbook(io.BytesIO(wave_workbook(plan, change_plan(plan), {})))
     headers, *rows = book[name].values
     return [dict(zip(headers, row, strict=True)) for row in rows]
 

@@ -7,6 +7,7 @@ from django.http import QueryDict
 
 from planner.cli.vms import NO_PLAN
 from planner.importers.vms.merge import merge_inventory
+from planner.vmware.existing_vms import CountRules
 from planner.web.requirements.import_forms import ImportChoicesForm
 from tests.importers.test_vm_archives import as_csv
 from tests.importers.test_vm_exports import read
@@ -27,7 +28,7 @@ def imported(file, query=""):
         inventory=inventory,
         plan=NO_PLAN,
         has_earlier_imports=False,
-        with_off=False,
+        rules=CountRules(),
         replaces=False,
     )
     assert form.is_valid()

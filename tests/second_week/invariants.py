@@ -2,6 +2,9 @@
 
 from datetime import timedelta
 
+from django.utils import timezone
+
+from planner.models import StepRecord
 from planner.offers.prices import total
 from planner.services.offers.accepted import accepted_order
 from planner.services.offers.released import released_offer
@@ -121,16 +124,21 @@ def progress_brings_no_task_forward(week):
             assert task.starts_on >= day, f"{sorted(work)} moved from {day} to {task.starts_on}"
 
 
+def is_overdue(task):
+    return not task.done_on and task.starts_on < timezone.localdate()
+
+
 def time_moves_no_date(week):
-    """Only a draft's default start follows the calendar, and work that is left from a window."""
+    """Only a draft's default start follows the calendar, and work that is overdue or left over."""
     if week.has_proposal and not (week.start or week.before.is_relied_on):
         return
     used_windows, is_left_over = set(), False
+    has_begun = StepRecord.objects.exists()
     for work, old in week.before.schedule.items():
         new = week.schedule[work]
         if old.done_on and old.window:  # A window can last past midnight.
             used_windows |= {old.done_on, old.done_on - timedelta(1)}
-        elif old.window in used_windows:
+        elif old.window in used_windows or (has_begun and is_overdue(old)):
             is_left_over = True
         if is_left_over:
             assert new.starts_on >= old.starts_on, f"{sorted(work)} moved from {old} to {new}"

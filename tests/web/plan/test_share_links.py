@@ -17,6 +17,7 @@ from planner.services.link_passwords import LOCKOUT, MAX_WRONG_PASSWORDS
 from planner.services.link_visits import link_by_token
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.releases import release_plan
+from planner.services.teams.members import remove_member
 from planner.web.request_log import NoSecrets
 from planner.web.sharing.plan_overview import plan_overview
 from planner.web_server import ServerLog
@@ -372,8 +373,8 @@ def test_share_link_of_former_member_is_suspended_until_another_member_takes_it_
     client, sign_in, share, row, alice, bob
 ):
     link, address = share()
-    Membership.objects.filter(user=alice).delete()
     Membership.objects.filter(user=bob).update(role="owner")
+    remove_member(membership=Membership.objects.get(user=alice), by=bob)
 
     assert client.get(address).status_code == 404
     web = sign_in(bob)

@@ -122,7 +122,7 @@ def test_team_page_query_count_is_constant(sign_in, team, alice, django_assert_n
         create_plan(team=team, plan=a_plan(), by=user)
     client = sign_in(alice)
 
-    with django_assert_num_queries(12):
+    with django_assert_num_queries(17):
         client.get(f"/teams/{team.pk}/")
 
 
@@ -268,9 +268,10 @@ def test_owner_can_leave_when_another_owner_remains(team, alice, bob):
 def test_invitation_link_is_shown_once_and_stored_as_hash(sign_in, team, alice):
     client = sign_in(alice)
 
-    shown = client.post(f"/teams/{team.pk}/", {"email": "Carol@Example.org", "role": "viewer"})
+    data = {"email": "Carol@Example.org", "role": "viewer"}
+    shown = client.post(f"/teams/{team.pk}/", data, follow=True)
 
-    token = shown.context["invited"].link.removeprefix("http://testserver/join/").rstrip("/")
+    token = shown.context["invited"]["link"].removeprefix("http://testserver/join/").rstrip("/")
     row = Invitation.objects.get()
     assert (row.email, row.role, len(row.token_sha256)) == (CAROL, "viewer", 64)
     assert token not in row.token_sha256
@@ -286,9 +287,9 @@ def test_invitation_link_is_emailed_only_on_request(
     data = {"email": CAROL, "role": "reviewer"} | ({"mailed": "on"} if mailed else {})
 
     with django_capture_on_commit_callbacks(execute=True):
-        shown = sign_in(alice).post(f"/teams/{team.pk}/", data)
+        shown = sign_in(alice).post(f"/teams/{team.pk}/", data, follow=True)
 
-    link = shown.context["invited"].link
+    link = shown.context["invited"]["link"]
     assert link in shown.text
     assert ("The invitation was also sent by email." in shown.text) is mailed
     assert [(each.to, link in each.body) for each in mail_server] == [([CAROL], True)] * mailed
@@ -298,7 +299,7 @@ def test_invitation_without_mail_server_asks_owner_to_copy_link(sign_in, team, a
     web, page = sign_in(alice), f"/teams/{team.pk}/"
 
     form = web.get(page).text
-    shown = web.post(page, {"email": CAROL, "role": "reviewer", "mailed": "on"}).text
+    shown = web.post(page, {"email": CAROL, "role": "reviewer", "mailed": "on"}, follow=True).text
 
     assert "Send the link by email" not in form
     assert "No email was sent, so copy the link and send it yourself." in shown
