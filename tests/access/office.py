@@ -1,11 +1,14 @@
 """Changes who has access, through the pages that a user would use."""
 
+from dataclasses import replace
+
 from django.contrib.messages import get_messages
 from django.test import Client
 from django.urls import reverse
 from lxml import html
 
-from planner.models import Guest, Membership, ShareLink, Webhook
+from planner.models import Guest, Membership, Plan as PlanRow, ShareLink, Webhook
+from planner.services.plans.saving import save_plan
 from planner.services.sharing import link_token
 from planner.web.sharing.forms import NEWEST
 from tests.web.wizard.pages import browser_of, text_of
@@ -95,3 +98,11 @@ class User:
 def works(link):
     """Return whether a visitor without an account can open a share link."""
     return Client().get(reverse("shared", args=[link_token(link)])).status_code == 200
+
+
+def is_announced(webhook, row, by):
+    count = webhook.deliveries.count()
+    row = PlanRow.objects.get(pk=row.pk)
+    plan = replace(row.document, notes=f"After revision {row.version}")
+    save_plan(row=row, plan=plan, version=row.version, by=by.account)
+    return webhook.deliveries.count() > count

@@ -1,6 +1,5 @@
 """A removal ends all access, and what it suspends stays so until somebody takes it over."""
 
-from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -9,9 +8,9 @@ from django.utils import timezone
 
 from planner.models import Action, ApiToken, Plan as PlanRow, Webhook, WebhookDelivery
 from planner.services import accounts, sharing, worker
-from planner.services.plans.saving import create_plan, save_plan
+from planner.services.plans.saving import create_plan
 from planner.services.teams.teams import create_team
-from tests.access.office import WEBHOOK_HOST, User, works
+from tests.access.office import WEBHOOK_HOST, User, is_announced, works
 from tests.support.builders import a_plan
 
 
@@ -42,14 +41,6 @@ def outsider(mallory):
 
 def may(user, action, row):
     return PlanRow.objects.allowed(user.account, action).filter(pk=row.pk).exists()
-
-
-def is_announced(webhook, row, by):
-    count = webhook.deliveries.count()
-    row = PlanRow.objects.get(pk=row.pk)
-    plan = replace(row.document, notes=f"After revision {row.version}")
-    save_plan(row=row, plan=plan, version=row.version, by=by.account)
-    return webhook.deliveries.count() > count
 
 
 def test_removed_member_keeps_no_earlier_guest_role(row, team, owner, outsider):
