@@ -46,11 +46,18 @@ def waves(row):
     return {wave.name: set(wave.vms) for wave in change_plan(reloaded(row).document).vm_moves}
 
 
+def wave_steps(progress, name):
+    key = f"move_vms.{name}"
+    return [
+        task.number
+        for task in progress.steps
+        if task.key.endswith(key) or task.step.task_key == key
+    ]
+
+
 def record_wave(web, row, name):
     progress = open_progress(web, row)
-    key = f"move_vms.{name}"
-    steps = (task for task in progress.steps if task.key.endswith(key) or task.step.task_key == key)
-    return progress.tick(*(task.number for task in steps))
+    return progress.tick(*wave_steps(progress, name))
 
 
 def migrated(row):
@@ -59,3 +66,10 @@ def migrated(row):
     change = change_plan(row.document)
     done = done_tasks(row, row.document, change)
     return {vm for wave in change.vm_moves if wave.key in done for vm in wave.vms}
+
+
+def move_to(web, row, vm, wave, **answer):
+    source = next(name for name, vms in waves(row).items() if vm in vms)
+    data = {"key": f"move_vms.{source}", f"vm:{vm}": f"move_vms.{wave}", **answer}
+    url = reverse("plan-tasks-wave", args=[row.code])
+    return web.post(url, {"version": reloaded(row).version, **data})

@@ -16,6 +16,7 @@ from planner.change_plan.new_cluster.fixed_waves import (
     with_dates_kept,
     with_methods_kept,
     with_waves_kept,
+    without_fixed_vms,
 )
 from planner.change_plan.work import BuildCluster
 from planner.core.kept_hosts import kept_hosts
@@ -75,11 +76,25 @@ def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool 
     if not is_restored:
         edited = edited_waves(old.work) & edited_waves(new.work)
         names |= edited - {wave.name for wave in new.work.waves}
+    if absent := _absent_vms(row, old, started):
+        old, new = without_fixed_vms(old, absent), without_fixed_vms(new, absent)
     new = with_waves_kept(old, new, names - _corrected_waves(row, old, new, started))
     new = with_methods_kept(old, new, names, started)
     redated = set() if is_restored else _redated_waves(old, new)
     days = _days_to_keep(row, old, new, started - redated)
     return with_dates_kept(new, names, days) if days else new
+
+
+def _absent_vms(row: PlanRow, plan: Plan, started: Collection[str]) -> dict[str, set[str]]:
+    """Return the VMs that a started wave lists but has not moved, so that none returns to it."""
+    absent = {}
+    for wave in plan.work.waves:
+        if wave.name in started:
+            held = {vm.casefold() for vm in vms_by_wave(plan).get(wave.name, ())}
+            if names := {vm for vm in wave.vms if vm.casefold() not in held}:
+                absent[wave.name] = names
+    recorded = recorded_vms(row) if absent else {}
+    return {wave: names.difference(recorded.get(wave, ())) for wave, names in absent.items()}
 
 
 def _corrected_waves(row: PlanRow, old: Plan, new: Plan, started: Collection[str]) -> set[str]:

@@ -19,7 +19,14 @@ from tests.support.jobs import main_text, open_page
 from tests.support.progress import open_progress
 from tests.support.projects import reloaded, save
 from tests.support.stages import submit
-from tests.support.waves import empty_migration, import_export, migrated, record_wave, waves
+from tests.support.waves import (
+    empty_migration,
+    import_export,
+    migrated,
+    move_to,
+    record_wave,
+    waves,
+)
 
 pytestmark = pytest.mark.django_db
 
@@ -59,6 +66,20 @@ def test_migrated_vms_stay_although_an_export_lacks_them(web, row):
     assert len(reloaded(row).document.vms) == len(NAMES) - 1
 
 
+def test_vm_that_returns_does_not_join_the_wave_that_moved_without_it(web, row):
+    move_to(web, row, min(waves(row)["wave-3"]), "wave-2")
+    absent = min(waves(row)["wave-2"])
+    import_export(web, row, [name for name in NAMES if name != absent])
+    record_wave(web, row, "wave-2")
+    moved = migrated(row)
+
+    import_export(web, row, NAMES)
+
+    assert migrated(row) == moved
+    assert absent not in moved
+    assert set().union(*waves(row).values()) == set(NAMES)
+
+
 @pytest.mark.parametrize("edit", ["remove", "mark as new"])
 def test_no_edit_drops_a_migrated_vm(row, alice, edit):
     pilot = waves(row)["pilot"]
@@ -82,13 +103,6 @@ def test_renamed_and_resized_vm_is_still_migrated(web, row):
 
     assert migrated(row) == {"Ledger", *others}
     assert len(reloaded(row).document.vms) == len(NAMES)
-
-
-def move_to(web, row, vm, wave, **answer):
-    source = next(name for name, vms in waves(row).items() if vm in vms)
-    data = {"key": f"move_vms.{source}", f"vm:{vm}": f"move_vms.{wave}", **answer}
-    url = reverse("plan-tasks-wave", args=[row.code])
-    return web.post(url, {"version": reloaded(row).version, **data})
 
 
 def test_vm_joins_a_finished_wave_only_after_a_yes(web, row):
