@@ -321,7 +321,7 @@ def _latest_attempts(
             task, node = match
             by_number[task.number][node] = attempt
 
-    # A step that was split off from another inherits that step's attempts until it has its own.
+    # A step that was split off from another inherits that step's attempts of the first edition.
     number_by_key = {task.key: task.number for task in tasks}
     originals = dict(SPLIT_FROM)
     for task in tasks:
@@ -331,7 +331,10 @@ def _latest_attempts(
         number = number_by_key.get(key)
         original_number = number_by_key.get(original_key)
         if number and original_number and not by_number[number]:
-            by_number[number] = dict(by_number[original_number])
+            inherited = by_number[original_number].items()
+            by_number[number] = {
+                node: attempt for node, attempt in inherited if not attempt.edition
+            }
     return by_number
 
 

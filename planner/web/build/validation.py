@@ -14,6 +14,7 @@ from planner.core.subject_labels import field_at, subjects_label
 from planner.models import ValidationFile
 from planner.rules import Unknown
 from planner.services import validation
+from planner.services.clients.client_change import since_client_change
 from planner.services.cluster_reports import reports_of
 from planner.validation.comparison import ComparedTest, ForecastMatch, compare_with_forecast
 from planner.validation.forecast import OUTCOME_WORDS, ExpectedOutcome, Forecast, forecast
@@ -179,7 +180,8 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
     if isinstance(form, HttpResponse):
         return form
     files = list(opened.filter_visible(validation.files_of(opened.row)))
-    selected_file = select_report(files, report)
+    current_files = list(since_client_change(validation.files_of(opened.row), opened.row))
+    selected_file = select_report(files if report else current_files, report)
     results = validation.load_validation_report(selected_file) if selected_file else None
     expected = forecast(opened.plan, opened.report)
     groups = _groups(opened, expected, results)

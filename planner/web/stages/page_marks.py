@@ -68,7 +68,7 @@ def validation_mark(progress: Progress | None, *, is_past: bool) -> Mark:
     if validation.failed:
         return attention(f"{pluralize(len(validation.failed), 'test')} failed", Level.BLOCKER)
     if not validation.matches_plan:
-        return attention("No report matches the plan")
+        return attention("No report shows the planned cluster")
     return attention(f"{pluralize(validation.missing, 'test')} not run")
 
 

@@ -11,11 +11,16 @@ from planner.documents.build_progress import all_tasks
 from planner.documents.chapters.build_record import build_record
 from planner.documents.content.document_info import DocumentInfo
 from planner.services.build_records import attempts
+from planner.services.documents.metadata import document_info
 from planner.services.plans.today import create_project
+from planner.services.projects.plan_stage import plan_stage
 from planner.services.projects.stages import set_closed
+from planner.services.validation import coverage_of
 from planner.validation.report import ReportedNode, ReportedOutcome
+from tests.orders.deal import two_options
 from tests.second_week.projects import small_cluster
 from tests.support.jobs import client_link, complete_steps, job_at, main_text, open_link, open_page
+from tests.support.progress import open_progress
 from tests.support.projects import current_status, reloaded, save
 from tests.support.stages import (
     go_live,
@@ -24,6 +29,7 @@ from tests.support.stages import (
     marks,
     pass_tests,
     passed_report,
+    publish_plan,
     store_report,
     submit,
     summaries,
@@ -209,3 +215,71 @@ def test_cluster_in_operation_with_open_work_stays_on_the_list(web, team, alice)
 
     complete_steps(row, alice)
     assert (list_group(web, row), marks(web, row)["handover"]) == ("No action required", "done")
+
+
+def test_removing_a_result_keeps_the_earlier_failure(web, built):
+    for note in ("first", "second"):
+        submit(open_test(web, built), "Record the failure", note=note)
+
+    submit(open_test(web, built), "Remove this result")
+
+    failures = built.step_records.filter(result="failed")
+    assert [record.message for record in failures] == ["first"]
+
+
+def test_report_from_before_a_change_does_not_validate_it(web, team, alice):
+    upgrade = with_value(start_change(small_cluster()), "nodes/*/memory_gib", 512)
+    option = create_project(team=team, plan=upgrade, by=alice)
+    report = passed_report(upgrade)
+
+    store_report(option, alice, replace(report, completed="1/13/2020 9:00:00 AM"))
+    complete_steps(option, alice)
+    assert state_of(web, option, "Validation") != "done"
+
+    store_report(option, alice, report)
+    assert state_of(web, option, "Validation") == "done"
+    option.step_records.all().delete()
+    assert not coverage_of(reloaded(option)).has_passed
+
+
+def test_failure_is_cleared_only_on_all_of_the_nodes_that_had_it(built, alice):
+    report = passed_report(built.document)
+    two_nodes, one_node = (replace(report, machines=report.machines[:count]) for count in (2, 1))
+    store_report(built, alice, with_outcome(two_nodes, "Network", ReportedOutcome.FAILED))
+
+    store_report(built, alice, one_node)
+    assert coverage_of(built).failed
+
+    store_report(built, alice, two_nodes)
+    assert not coverage_of(built).failed
+
+
+def test_report_of_another_cluster_builds_nothing(team, alice):
+    row = job_at("ordered", team, alice, quick_start({"client": "Fabrikam", "storage": "iscsi"}))
+
+    store_report(row, alice, on_nodes(passed_report(row.document), "LAB1", "LAB2"))
+    assert current_status(row).stage == "ordered"
+    row = reloaded(row)
+    assert document_info(row, row.revisions.get(number=row.version))["evidence"] == []
+
+    upload_report(row, alice)
+    assert current_status(row).stage == "built"
+
+
+def test_only_the_option_that_was_published_as_built_is_built(team, alice):
+    first = two_options(team, alice)
+
+    publish_plan(first, alice, "as_built")
+
+    options = first.project.plans.order_by("pk")
+    assert [plan_stage(reloaded(row)).is_built for row in options] == [True, False]
+
+
+def test_step_does_not_earn_the_tick_of_one_that_was_split_off(web, team, alice):
+    row = job_at("ordered", team, alice, quick_start({"client": "Fabrikam", "storage": "iscsi"}))
+    progress = open_progress(web, row)
+    numbers = {step.key: step.number for step in progress.steps}
+
+    done = progress.tick(numbers["run-acceptance-tests"]).done
+
+    assert numbers["create-test-vm"] not in done
