@@ -12,6 +12,7 @@ from planner.models.import_vms import ImportOrigin
 from planner.schema import MigrationChoices
 from planner.services.done_tasks import done_tasks
 from planner.services.vm_uploads import hold_inventory
+from tests.support.jobs import open_page
 from tests.support.pages import form_data
 from tests.support.progress import open_progress
 from tests.support.projects import reloaded
@@ -73,3 +74,14 @@ def move_to(web, row, vm, wave, **answer):
     data = {"key": f"move_vms.{source}", f"vm:{vm}": f"move_vms.{wave}", **answer}
     url = reverse("plan-tasks-wave", args=[row.code])
     return web.post(url, {"version": reloaded(row).version, **data})
+
+
+def edit_sizes(web, row, typed, added=None):
+    page = open_page(web, "plan-wizard", row, "workload")
+    values = {page.name_of(label): text for label, text in typed.items()}
+    if added:
+        page = page.submit("Add a size")
+        sizes = {"vcpus": "2", "memory_gib": "8", "disk_gib": "100"}
+        values |= {f"vm_new0_{column}": text for column, text in (sizes | added).items()}
+    page = page.submit("Next", **values)
+    return page.submit("Save") if page.is_review else page

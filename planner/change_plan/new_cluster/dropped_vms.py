@@ -7,36 +7,47 @@ from planner.change_plan.new_cluster.successors import vm_successors
 from planner.core.baseline import existing_device
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
+from planner.core.vm_origins import is_recorded_as_new
 from planner.schema import Vm
+
+MAX_PAIRS = 5  # More rows than this share one question.
 
 
 def dropped_vms(old: Plan, new: Plan) -> list[str]:
     """Return the VMs that ``new`` lacks, unless a fixed wave moves them."""
-    missing, _ = _unmatched(old, new)
+    missing, rows = _unmatched(old, new)
+    if sum(row.count for row in rows) >= sum(map(len, missing.values())):
+        return []
+    for row in rows:
+        _take_similar(missing, row)
     fixed = {name.casefold() for wave in new.work.waves for name in wave.vms}
-    return natural_sorted(name for name in missing if name.casefold() not in fixed)
+    return natural_sorted(
+        name for names in missing.values() for name in names if name.casefold() not in fixed
+    )
 
 
-def guessed_vms(old: Plan, new: Plan) -> dict[str, list[str]]:
-    """Map each row of which nobody recorded the origin to the running VMs that it may stand for."""
-    return _unmatched(old, new)[1]
+def guessed_vms(old: Plan, new: Plan) -> list[tuple[list[str], list[str]]]:
+    """Pair the rows whose origin nobody recorded with the running VMs that they may stand for."""
+    missing, rows = _unmatched(old, new)
+    if missing and len(rows) > MAX_PAIRS:
+        dropped = set(dropped_vms(old, new))
+        vms = [name for names in missing.values() for name in names if name not in dropped]
+        return [([row.name for row in rows], vms)]
+    return [([row.name], _take_similar(missing, row)) for row in rows if missing]
 
 
-def _unmatched(old: Plan, new: Plan) -> tuple[list[str], dict[str, list[str]]]:
-    # A row without a record may hold running VMs under another name, so the most similar stay.
+def _unmatched(old: Plan, new: Plan) -> tuple[dict[Vm, list[str]], list[Vm]]:
+    """Return the running VMs without a successor, and the new rows that may hold them."""
     if not new.vms:
-        return [], {}
+        return {}, []
     successors = vm_successors(old, new)
     kept_names = set(successors.values())
     missing: dict[Vm, list[str]] = {}
     for name, instance in vm_instances(old).items():
         if name not in successors:
             missing.setdefault(instance.vm, []).append(name)
-    guesses = {}
-    for row in new.vms:
-        if missing and row.origin != "new" and kept_names.isdisjoint(instance_names(row)):
-            guesses[row.name] = _take_similar(missing, row)
-    return [name for names in missing.values() for name in names], guesses
+    added = (row for row in new.vms if kept_names.isdisjoint(instance_names(row)))
+    return missing, [row for row in added if not is_recorded_as_new(new, row)]
 
 
 def _take_similar(missing: dict[Vm, list[str]], added: Vm) -> list[str]:

@@ -98,11 +98,12 @@ def move_confirmations(
 
 
 def _dropped_vms(old: Plan, new: Plan) -> Iterator[Confirmation]:
-    for row, names in guessed_vms(old, new).items():
+    for rows, names in guessed_vms(old, new):
+        subject = f"row {rows[0]} stands" if len(rows) == 1 else f"rows {join_names(rows)} stand"
         yield Confirmation(
-            f"same-vm:{row}",
-            f"The planned row {row} stands for {describe_vms(old, names)}, which the waves move.",
-            "In the option's VM list, enter its name today, or mark it as a new VM.",
+            f"same-vm:{rows[0]}",
+            f"The planned {subject} for {describe_vms(old, names)}, which the waves move.",
+            "In the option's VM list, enter each row's name today, or mark it as new.",
         )
     vms = describe_vms(old, dropped_vms(old, new))
     if vms and new.work.retire_dropped_vms:

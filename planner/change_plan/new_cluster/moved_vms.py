@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from dataclasses import replace
 
-from planner.analysis.placement.model import instance_names, vm_instances
+from planner.analysis.placement.model import instance_names
 from planner.change_plan.new_cluster.successors import vm_successors
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
@@ -22,14 +22,15 @@ def with_vms_kept(before: Plan, after: Plan, moved: Collection[str]) -> Plan:
 
 
 def _with_rows_kept(before: Plan, after: Plan, moved: Collection[str]) -> Plan:
-    successors, instances, moved = vm_successors(before, after), vm_instances(after), set(moved)
+    successors, moved = vm_successors(before, after), set(moved)
+    row_by_vm = {name: row for row in after.vms for name in instance_names(row)}
     rows = {vm.name.casefold(): vm for vm in after.vms}
     for row in before.vms:
         names = instance_names(row)
         numbers = [number for number, name in enumerate(names, start=1) if name in moved]
         if not numbers:
             continue
-        edited = instances[successors[names[0]]].vm if names[0] in successors else None
+        edited = row_by_vm[successors[names[0]]] if names[0] in successors else None
         if edited is None:
             rows[row.name.casefold()] = replace(row, count=max(numbers))
             continue

@@ -18,8 +18,11 @@ def vm_successors(old: Plan, new: Plan) -> dict[str, str]:
             new_row = new_rows.get((row.former_name or "").casefold())  # A rename was undone.
         if new_row:
             successors.update(zip(instance_names(row), instance_names(new_row), strict=False))
+    gone = (row for row in old.vms if row.name.casefold() not in new_rows)
+    renamed_again = {row.former_name.casefold(): row for row in gone if row.former_name}
     for row in new.vms:
-        original = old_rows.get((row.former_name or "").casefold())
+        former_name = (row.former_name or "").casefold()
+        original = renamed_again.get(former_name) or old_rows.get(former_name)
         if original and row.name.casefold() not in old_rows:
             remaining = [name for name in instance_names(original) if name not in successors]
             successors.update(zip(remaining, instance_names(row), strict=False))

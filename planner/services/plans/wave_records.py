@@ -53,6 +53,18 @@ def with_started_vms(row: PlanRow, old: Plan, new: Plan) -> Plan:
     return with_vms_kept(old, new, moved) if moved else new
 
 
+def with_vms_of_options(today: PlanRow, old: Plan, new: Plan) -> Plan:
+    """Return an edit of Today with any VMs that it has dropped while an option is moving them."""
+    if old.vms == new.vms:
+        return new
+    options = PlanRow.objects.of_project(today).filter(completed_in=None, deleted_at=None)
+    moved: set[str] = set()
+    for option in options.filter(pk__in=StepRecord.objects.filter(IS_FOR_WAVE).values("plan")):
+        if not option.is_closed:
+            moved |= started_vms(option, option.document)
+    return with_vms_kept(old, new, moved) if moved else new
+
+
 def _has_same_vms(old: Plan, new: Plan) -> bool:
     old_running, new_running = old.baseline or old, new.baseline or new
     return old.vms == new.vms and old_running.vms == new_running.vms

@@ -13,9 +13,11 @@ from random import Random
 import pytest
 from django.urls import reverse
 
+from planner.analysis.placement.model import vm_instances
 from planner.core.paths import change_part
 from planner.core.renaming import without_broken_references
-from planner.services.plans.saving import create_plan
+from planner.designer.stages.vms import vm_row
+from planner.services.plans.saving import create_plan, save_with_others
 from tests.second_week.action_counts import PROPERTY
 from tests.support.progress import open_progress
 from tests.support.projects import reloaded, save
@@ -74,10 +76,18 @@ class Migration:
 
     def rename_vm(self):
         name, new_name = self._any_vm(), f"Renamed{reloaded(self.row).version}"
+        before = list(vm_instances(reloaded(self.row).document))
         self._save(lambda plan: change_part(plan, f"vms/{name}", name=new_name))
-        for vms in self.recorded.values():
-            if name in vms:
-                vms ^= {name, new_name}
+        renames = dict(zip(before, vm_instances(reloaded(self.row).document), strict=True))
+        for wave, vms in self.recorded.items():
+            self.recorded[wave] = {renames[vm] for vm in vms}
+
+    def add_row(self):
+        name, count = f"Row{reloaded(self.row).version}", self.random.randint(2, 9)
+        added = vm_row(name=name, count=count, vcpus=2, memory_gib=8, disk_gib=100)
+        row = reloaded(self.row)
+        plan = replace(row.document, vms=(*row.document.vms, added))
+        save_with_others(row=row, plan=plan, version=row.version, by=self.user, designs=True)
 
     def resize_waves(self):
         size = self.random.randint(2, 6)
@@ -86,25 +96,26 @@ class Migration:
         )
 
     def move_vm(self):
-        move_to(self.web, self.row, self._any_vm(), self.random.choice(list(waves(self.row))))
+        vm = self.random.choice(list(vm_instances(reloaded(self.row).document)))
+        move_to(self.web, self.row, vm, self.random.choice(list(waves(self.row))))
 
     def restore_revision(self):
         row = reloaded(self.row)
         earlier = self.random.randint(2, row.version)
         old_names = {vm.name for vm in row.document.vms}
         # The model cannot know the name that an earlier revision gives to a renamed VM.
-        if all(name in NAMES for name in old_names):
+        if not any(name.startswith("Renamed") for name in old_names):
             url = reverse("plan-history-restore", args=[row.code, earlier])
             self.web.post(url, {"version": row.version})
 
     def check(self):
-        names = sorted(vm.name for vm in reloaded(self.row).document.vms)
+        names = sorted(vm_instances(reloaded(self.row).document))
         assert sorted(vm for vms in waves(self.row).values() for vm in vms) == names
         assert migrated(self.row) == set().union(*self.recorded.values())
 
 
 EDITS = ("remove_vm", "resize_vm", "rename_vm", "resize_waves", "move_vm", "restore_revision")
-ACTIONS = (*EDITS, "undo_record", *["import_again", "record"] * 3)
+ACTIONS = (*EDITS, "add_row", "undo_record", *["import_again", "record"] * 3)
 
 
 @pytest.mark.django_db

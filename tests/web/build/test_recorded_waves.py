@@ -9,17 +9,23 @@ from django.core.management import call_command
 from django.urls import reverse
 from openpyxl import load_workbook
 
-from planner.core.paths import change_part
+from clusterwright import quick_start
+from planner import plan_json
+from planner.core.paths import change_part, with_value
 from planner.models import StepRecord
 from planner.schema import FixedWave, MigrationChoices
+from planner.services.clients.client_choice import ClientChange
+from planner.services.clients.redaction import client_pattern, redact_team
 from planner.services.plans.saving import create_plan
-from planner.services.plans.today import create_project
+from planner.services.plans.today import create_project, is_outdated
+from tests.change_plan.replacements import offline_move
 from tests.second_week.projects import replacement
 from tests.support.jobs import main_text, open_page
 from tests.support.progress import open_progress
 from tests.support.projects import reloaded, save
 from tests.support.stages import submit
 from tests.support.waves import (
+    edit_sizes,
     empty_migration,
     import_export,
     migrated,
@@ -27,6 +33,7 @@ from tests.support.waves import (
     record_wave,
     waves,
 )
+from tests.web.wizard.test_fixed_waves import today_of
 
 pytestmark = pytest.mark.django_db
 
@@ -207,3 +214,78 @@ def test_next_import_starts_from_the_clusters_that_were_chosen(web, team, alice)
     import_export(web, row, NAMES, clusters=clusters)
 
     assert {vm.name for vm in reloaded(row).document.vms} == chosen != set(NAMES)
+
+
+def test_edit_after_a_wave_keeps_rows_of_several_vms_whole(web, team, alice):
+    row = with_sizes(team, alice, "Web: 6 x 2/8/100; DB: 2 x 8/32/500")
+    record_wave(web, row, "pilot")
+    web_row, _ = reloaded(row).document.vms
+
+    edit_sizes(web, row, {"DB: vCPUs": "4"})
+
+    assert reloaded(row).document.vms[0] == web_row
+
+
+def with_sizes(team, user, vms):
+    plan = quick_start({"scenario": "vmware_migration", "nodes": 2, "vms": vms})
+    return create_plan(team=team, plan=plan, by=user)
+
+
+def test_added_vm_does_not_take_the_place_of_a_migrated_one_of_its_size(web, team, alice):
+    row = with_sizes(team, alice, "Big: 3 x 4/16/400; Old: 1 x 2/8/100")
+    record_wave(web, row, "pilot")
+
+    edit_sizes(web, row, {"Old: quantity": "0"}, {"name": "Other", "count": "1"})
+
+    assert migrated(row) == {"Old"}
+    assert {vm.name for vm in reloaded(row).document.vms} == {"Big", "Old", "Other"}
+
+
+@pytest.fixture
+def option(team, alice):
+    change = offline_move(vms="Web: 6 x 2/8/100; DB: 2 x 8/96/500")
+    return create_project(team=team, plan=change, by=alice)
+
+
+def test_second_rename_of_migrated_vms_adds_no_row(web, option):
+    edit_sizes(web, option, {"DB: name": "SQL"})
+    for name in waves(option):
+        record_wave(web, option, name)
+
+    edit_sizes(web, option, {"SQL: name": "Data", "SQL: vCPUs": "4"})
+
+    assert [(vm.name, vm.count) for vm in reloaded(option).document.vms] == [
+        ("Web", 6),
+        ("Data", 2),
+    ]
+    assert len(migrated(option)) == 8
+
+
+def test_today_keeps_the_vms_that_an_option_has_moved(web, option, alice):
+    for name in waves(option):
+        record_wave(web, option, name)
+
+    save(today_of(option), alice, lambda plan: replace(plan, vms=plan.vms[:1]))
+
+    assert [vm.name for vm in today_of(option).document.vms] == ["Web", "DB"]
+    assert not is_outdated(reloaded(option), today_of(option))
+
+
+@pytest.mark.parametrize("meaning", [ClientChange.DIFFERENT, ClientChange.RENAME])
+def test_migrated_vms_do_not_pass_to_another_client(row, alice, meaning):
+    save(row, alice, lambda plan: with_value(plan, "client/name", "Zebrafish"))
+    emptied = with_value(empty_migration(), "client/name", "Contoso")
+
+    save(row, alice, lambda _: emptied, client_change=meaning)
+
+    assert ("AppA" in plan_json.dumps(reloaded(row).document)) is (meaning is ClientChange.RENAME)
+
+
+def test_erasing_a_client_removes_its_name_from_recorded_vms(web, team, alice):
+    row = create_plan(team=team, plan=empty_migration(), by=alice)
+    import_export(web, row, [f"Zebrafish-{name}" for name in NAMES])
+    record_wave(web, row, "pilot")
+
+    list(redact_team(team, client_pattern(["Zebrafish"])))
+
+    assert migrated(row) == waves(row)["pilot"] == {"XXX-AppA"}

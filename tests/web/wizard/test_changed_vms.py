@@ -6,14 +6,15 @@ import pytest
 
 from planner.analysis.capacity.array_space import is_calculated_minimum
 from planner.change_plan import change_plan
+from planner.change_plan.new_cluster.dropped_vms import dropped_vms
 from planner.core.guessed_hardware import guessed_hardware, guessed_volumes
 from planner.core.vm_origins import new_rows, new_vm_count
 from planner.services.plans.today import become_today, create_project
 from planner.web.grid.sections import BY_SLUG
 from tests.change_plan.replacements import offline_move
-from tests.support.jobs import open_page
 from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
+from tests.support.waves import edit_sizes
 
 pytestmark = pytest.mark.django_db
 
@@ -38,17 +39,6 @@ def fates(row):
 def questions(row):
     confirmations = change_plan(reloaded(row).document).confirmations
     return [question for question in confirmations if question.key.startswith("same-vm")]
-
-
-def edit_sizes(web, row, typed, added=None):
-    page = open_page(web, "plan-wizard", row, "workload")
-    values = {page.name_of(label): text for label, text in typed.items()}
-    if added:
-        page = page.submit("Add a size")
-        sizes = {"vcpus": "2", "memory_gib": "8", "disk_gib": "100"}
-        values |= {f"vm_new0_{column}": text for column, text in (sizes | added).items()}
-    page = page.submit("Next", **values)
-    return page.submit("Save") if page.is_review else page
 
 
 @pytest.mark.parametrize("count", [1, 2, 3])
@@ -123,3 +113,27 @@ def test_what_a_change_has_installed_is_known_afterward(web, option, alice):
     assert not is_calculated_minimum(today, today.storage.arrays[0])
     assert not guessed_volumes(today)
     assert {(vm.origin, vm.former_name) for vm in today.vms} == {(None, None)}
+
+
+def test_row_that_was_new_in_an_earlier_job_is_not_retired_when_renamed(option):
+    change = option.document
+    web_row, db_row = change.vms
+    db_row = replace(db_row, origin="new")
+    running = replace(change.baseline, vms=(web_row, db_row))
+
+    renamed = replace(db_row, name="SQL", memory_gib=128)
+    change = replace(change, baseline=running, vms=(web_row, renamed))
+
+    assert (dropped_vms(running, change), new_vm_count(change)) == ([], 0)
+
+
+def test_many_rows_without_a_record_share_one_question(option, alice):
+    def edit(plan):
+        web_row, db_row = plan.vms
+        rows = (replace(web_row, name=f"Shop{letter}", count=1) for letter in "ABCDEF")
+        return replace(plan, vms=(*rows, db_row))
+
+    save(option, alice, edit)
+
+    assert fates(option) == (WEB | DB, set(), 0)
+    assert len(questions(option)) == 1
