@@ -1,9 +1,12 @@
 """Changes the roles of a plan's guests, and removes guests."""
 
+from typing import Any
+
 from django.db import transaction
+from django.db.models import OuterRef, Subquery
 from django.utils import timezone
 
-from planner.models import Guest, Role, User
+from planner.models import Guest, Invitation, Role, Team, User
 from planner.services import audit
 from planner.services.teams.link_ownership import suspend_links
 from planner.services.teams.teams import GUEST_ROLES
@@ -51,3 +54,16 @@ def remove_guest(*, guest: Guest, by: User) -> int:
         plan=plan,
     )
     return suspended
+
+
+def guests_of_team(team: Team) -> list[Any]:
+    """Return the guests of a team's plans, with the ``inviter_id`` and the ``inviter``'s name."""
+    used = Invitation.objects.filter(
+        plan=OuterRef("plan"), email__iexact=OuterRef("user__email"), used_at__isnull=False
+    ).order_by("-used_at")
+    guests = Guest.objects.filter(plan__team=team, plan__deleted_at=None, former_client="")
+    annotated = guests.annotate(
+        inviter_id=Subquery(used.values("invited_by")[:1]),
+        inviter=Subquery(used.values("invited_by__name")[:1]),
+    )
+    return list(annotated.select_related("user", "plan").order_by("user__name", "user__email"))

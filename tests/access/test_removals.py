@@ -263,3 +263,14 @@ def test_reloading_creates_no_second_webhook_or_token(team, owner):
         assert 'class="once"' not in browser.get(url).text
 
     assert (Webhook.objects.count(), ApiToken.objects.count()) == (1, 1)
+
+
+def test_removal_names_the_guests_whom_the_member_invited(row, team, owner, editor, outsider):
+    owner.change_role(editor, "owner", team=team)
+    editor.add(outsider, "editor", plan=row)
+
+    (line,) = owner.texts("//*[@id='guests']//tbody/tr", "team", team.pk)
+    (warning,) = owner.texts("//*[@class='invited-guests']", "team", team.pk)
+
+    assert "Bob" in line
+    assert "1 guest" in warning
