@@ -2,21 +2,33 @@
 
 from collections.abc import Iterable
 
+from planner.analysis.placement.model import vm_instances
 from planner.change_plan import Task as PlannedTask, change_plan
 from planner.change_plan.kept_hosts.work import ReuseHost
 from planner.change_plan.new_cluster.fixed_waves import waves_in_keys
+from planner.change_plan.new_cluster.successors import vm_successors
 from planner.change_plan.work import RetireCluster, RetireHosts
+from planner.core.formatting import pluralize
 from planner.core.plan import Plan
 from planner.documents.build_progress import Task
 
 DELETING_WORK = (RetireHosts, RetireCluster, ReuseHost)
 
 
-def unmoved_vms(plan: Plan, task: Task, open_tasks: Iterable[Task]) -> str:
-    """Describe the VMs that a step would destroy although they have not moved, or return ""."""
+def unmoved_vms(plan: Plan, task: Task, open_tasks: Iterable[Task], running: Plan | None) -> str:
+    """Describe the VMs that a step would destroy although they have not moved, or return "".
+
+    ``running`` is the project's Today, which may have gained VMs that no wave knows yet.
+    """
     owner = _owner(plan, task)
     if owner is None or not isinstance(owner.work, DELETING_WORK):
         return ""
+    if running and plan.baseline:
+        known = set(vm_successors(plan.baseline, running).values())
+        if unknown := [vm for vm in vm_instances(running) if vm not in known]:
+            return (
+                f"{pluralize(len(unknown), 'VM')} that only Today lists"  # A guest may not see it.
+            )
     steps = (other.step for other in open_tasks if other.step)
     open_waves = waves_in_keys(step.key for step in steps if not (step.optional or step.is_own))
     change = change_plan(plan)

@@ -289,3 +289,25 @@ def test_erasing_a_client_removes_its_name_from_recorded_vms(web, team, alice):
     list(redact_team(team, client_pattern(["Zebrafish"])))
 
     assert migrated(row) == waves(row)["pilot"] == {"XXX-AppA"}
+
+
+def test_vms_that_are_off_for_their_cutover_stay_in_a_started_migration(web, row):
+    before = waves(row)
+
+    import_export(web, row, NAMES, powered_off=before["wave-3"])
+
+    assert waves(row) == before
+
+
+def test_old_cluster_is_not_retired_while_the_option_lacks_a_vm_of_today(web, option, alice):
+    for name in waves(option):
+        record_wave(web, option, name)
+    today = today_of(option)
+    added = replace(today.document.vms[0], name="Payroll", count=1)
+    save(today, alice, lambda plan: replace(plan, vms=(*plan.vms, added)), all_options=False)
+    step = last_task_step(web, option, "confirm-empty")
+
+    refused = open_progress(web, option).tick(step.number)
+
+    assert step.number not in refused.done
+    assert "1 VM that only Today" in refused.messages(messages.WARNING)
