@@ -208,6 +208,9 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
 def _headline(opened: OpenedPlan, results: ValidationReport) -> str:
     if is_for_other_nodes(opened.plan, results):
         return "This report is for other nodes"
+    coverage = validation.coverage_of(opened.row)
+    if coverage and not (coverage.has_passed or coverage.failed):
+        return "The validation is not complete"
     return report_headline(results.counts)
 
 
