@@ -73,7 +73,7 @@ def test_completion_closes_the_proposal_until_it_is_undone(project, alice, clien
     _, token = sharing.create_link(row=today, by=alice, label="Client", days=1, **shown)
     become_today(row=first, version=1, by=alice)
 
-    with pytest.raises(ReplyError, match="carried out"):
+    with pytest.raises(ReplyError, match="Option A has already been ordered"):
         accept(revision, alice, "B")
     assert list(client.get(reverse("shared", args=[token])).context["reply"]["forms"]) == [
         "question"

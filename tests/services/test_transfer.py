@@ -53,10 +53,8 @@ def test_transfer_revokes_guest_access_unless_keep_guests_is_set(
 
 
 @pytest.mark.parametrize("kept", [True, False])
-def test_transfer_revokes_share_links_unless_keep_links_is_set(
-    client, sign_in, bob, row, hers, kept
-):
-    _, token = create_link(row=row, by=bob, label="Client", days=30)
+def test_transfer_revokes_share_links_unless_keep_links_is_set(client, sign_in, row, hers, kept):
+    _, token = create_link(row=row, by=hers.members.get(), label="Client", days=30)
 
     data = {"to": hers.pk, **({"keep_links": "on"} if kept else {})}
     sign_in(hers.members.get()).post(f"/plans/{row.code}/access/move/", data)

@@ -146,7 +146,7 @@ def test_webhooks_are_restricted_to_allowed_hosts(program, settings, team, alice
     web.force_login(alice)
     page = f"/teams/{team.pk}/webhooks/"
 
-    added = web.post(page, {"url": url})
+    added = web.post(page, {"url": url}, follow=True)
     refused = [
         web.post(page, {"url": each}).context["form"].errors["url"][0]
         for each in ("https://example.com/", url.replace("127.0.0.1", "127.0.0.2"))

@@ -22,7 +22,9 @@ def test_api_token_is_shown_once_and_works_until_revoked(alice, mallory, client)
     confirm = client.get("/account/api-tokens/")
     client.post(confirm.url, {"password": "a sturdy fence 42"})
     page = client.post(
-        "/account/api-tokens/", {"name": "Nightly check", "scope": "read", "days": "30"}
+        "/account/api-tokens/",
+        {"name": "Nightly check", "scope": "read", "days": "30"},
+        follow=True,
     )
     token = re.search(r'value="(cwt_[^"]+)"', page.text)[1]
     headers = {"Authorization": f"Bearer {token}"}

@@ -150,11 +150,12 @@ def test_corrected_day_takes_back_a_delay(row):
     assert wave_days(row)[0] == "2027-04-10"
     printed_state = record_state(row)
 
-    with on("2027-04-20"):
+    with on("2027-03-30"):  # before any wave is overdue
         correct(row, "build_cluster", "2027-03-30")
         assert wave_days(row) == OFFERED
         assert record_state(row) != printed_state
 
+    with on("2027-04-13"):
         correct(row, "build_cluster", "2027-04-13")
         assert wave_days(row)[0] == "2027-04-17"
 

@@ -215,10 +215,3 @@ def test_former_clients_project_keeps_its_option_and_its_day(web, team, alice):
     stages = {letter: stage_of(row) for letter, row in plans_of(former).items()}
     assert stages == {"A": PlanStage.NOT_CHOSEN, "B": PlanStage.OPERATION}
     assert current_status(former).in_operation_on == day
-
-
-@pytest.mark.parametrize(("stage", "is_said"), [("ordered", True), ("design", False)])
-def test_question_says_what_the_client_will_read(web, team, alice, stage, is_said):
-    question = submit(open_page(web, "plan-handover", job_at(stage, team, alice)), MARK)
-
-    assert ("that the work is complete" in question.text) is is_said

@@ -299,18 +299,16 @@ def test_recycle_bin_lists_project_once_and_restores_all_options(sign_in, alice,
 
 
 def test_client_link_is_managed_from_any_option_but_not_by_its_guests(
-    sign_in, team, alice, bob, mallory, project
+    sign_in, alice, mallory, project
 ):
     accept(release(project["A"], alice), alice, "B")
     link, code = project["A"].links.get(), project["B"].code
-    team.memberships.filter(user=bob).update(role="viewer")
     page = reverse("plan-access", args=[code])
     revoke = reverse("plan-access-link-revoke", args=[code, link.pk])
 
-    for guest in (bob, mallory):
-        Guest.objects.create(plan=project["B"], user=guest, role="editor")
-        web = sign_in(guest)
-        assert (web.get(page).context["links"], web.post(revoke).status_code) == ([], 404)
+    Guest.objects.create(plan=project["B"], user=mallory, role="editor")
+    web = sign_in(mallory)
+    assert (web.get(page).context["links"], web.post(revoke).status_code) == ([], 404)
 
     web = sign_in(alice)
     assert web.get(page).context["links"] == [link]

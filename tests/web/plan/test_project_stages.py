@@ -166,6 +166,8 @@ def test_project_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_o
 
     upload_report(row, alice)
     assert state(web, row)[:2] == ("Action required", "Built")
+    complete_steps(row, alice)
+    pass_tests(row, alice)
     go_live(web, row)
     end = "Support for Windows Server 2022 ends on 14 October 2031"
     assert state(web, row) == ("No action required", "In operation", end)

@@ -23,9 +23,11 @@ from planner.services.plans.saving import create_plan
 from planner.services.plans.today import become_today
 from planner.services.projects.stages import enter_stage
 from tests.change_plan.own_work import with_work
+from tests.support.jobs import complete_steps
 from tests.support.kept_hosts import one_kept_host
 from tests.support.projects import a_project, accept, current_status, release, reloaded, save
 from tests.support.purchases import ordered
+from tests.support.stages import pass_tests, upload_report
 from tests.web.wizard.pages import browser_of, open_step, plan_empty_change, press, visit
 
 pytestmark = pytest.mark.django_db
@@ -227,7 +229,10 @@ def test_lost_change_stays_closed_when_the_client_returns_again(web, built, star
     assert current_status(lost).closed_at
 
 
-def test_list_marks_the_project_that_a_later_one_continues(web, built):
+def test_list_marks_the_project_that_a_later_one_continues(web, built, alice):
+    complete_steps(built, alice)
+    pass_tests(built, alice)
+    upload_report(built, alice)
     plan_empty_change(overview(web, built))
 
     steps = visit(web, reverse("plans")).texts("//*[@class='line-step']")

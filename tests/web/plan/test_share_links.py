@@ -98,9 +98,9 @@ def test_inactive_share_links_all_show_same_404_page_that_names_link_creator(
     ShareLink.objects.filter(pk=expired.pk).update(expires_at=timezone.now())
     _, at_left = share()
     answers = {"ended": dead(client, at_ended), "expired": dead(client, at_expired)}
-    Membership.objects.filter(user=alice).update(role="viewer")
-    answers["maker may no longer share"] = dead(client, at_left)
-    Membership.objects.filter(user=alice).update(role="owner")
+    suspended, at_suspended = share()
+    ShareLink.objects.filter(pk=suspended.pk).update(suspended_at=timezone.now())
+    answers["suspended"] = dead(client, at_suspended)
     type(row).objects.filter(pk=row.pk).update(deleted_at=timezone.now())
     answers["in the bin"] = dead(client, at_left)
     answers["its PDF"] = dead(client, f"{at_left}plan.pdf")

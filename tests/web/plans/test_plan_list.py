@@ -125,7 +125,7 @@ def test_project_without_owner_falls_to_team_owners(groups, sign_in, team, alice
 def test_removing_member_hands_their_projects_to_successor(web, team, alice, bob):
     create_plan(team=team, plan=a_plan(), by=bob)
     member = Membership.objects.get(user=bob)
-    assert "Bob owns 1 project." in web.get(reverse("team", args=[team.pk])).text
+    assert "Hand over 1 project to" in web.get(reverse("team", args=[team.pk])).text
 
     web.post(reverse("team-remove", args=[team.pk, member.pk]), {"heir": alice.pk})
 

@@ -22,11 +22,11 @@ def test_versions_page_no_longer_invites_the_client_to_accept(sign_in, alice, pr
 def test_withdrawal_warns_that_it_ends_the_accepted_order(sign_in, team, alice):
     web, row = sign_in(alice), a_bare_project(team, alice)["A"]
     released, url = release(row, alice), f"/plans/{row.code}/proposal/send/1/withdraw/"
-    assert "they have no order" not in web.get(url).text
+    assert "their order ends" not in web.get(url).text
     accept(released, alice, "B")
     assert accepted_order(plans_of(row)["A"])
 
-    assert "they have no order" in web.get(url).text
+    assert "their order ends" in web.get(url).text
     web.post(url, {"because": "Wrong prices"})
 
     first = plans_of(row)["A"]

@@ -453,7 +453,7 @@ def test_handover_on_its_own_date_delays_nothing(team, alice):
     for task in tasks(order):
         with on(task.ends_on):
             progress = open_progress(order.web, order.row)
-            steps = [each for each in progress.steps if each.step.task_key == task.key]
+            steps = [each for each in progress.steps if each.number.startswith(f"{task.number}.")]
             progress.tick(*(each.number for each in steps if not each.step.is_handover))
     (handover,) = (task for task in progress.steps if task.step and task.step.is_handover)
 
@@ -520,7 +520,7 @@ def test_unsent_draft_gives_no_milestones_once_the_work_has_begun(draft):
     assert not draft.milestones
 
 
-def test_undoing_the_acceptance_forgets_the_sent_dates(draft, alice):
+def test_undoing_the_acceptance_keeps_the_dates_that_the_client_has(draft, alice):
     order = draft.publish()
     for stage in ("sent", "accepted"):
         enter_stage(row=reloaded(order.row), stage=stage, by=alice)
@@ -530,7 +530,7 @@ def test_undoing_the_acceptance_forgets_the_sent_dates(draft, alice):
     enter_stage(row=reloaded(order.row), stage="accepted", by=alice, undo=True)
 
     assert order.get("plan-proposal-send").context["differences"]
-    assert not order.version.new_dates.exists()
+    assert order.version.new_dates.exists()
 
 
 def test_waves_that_are_listed_by_month_can_be_sent(draft, monkeypatch):
