@@ -23,6 +23,13 @@ def begin(request: PageRequest, row: PlanRow) -> None:
     _store_unvisited(row, BEFORE_LAST)
 
 
+def begin_after_import(row: PlanRow) -> None:
+    """Leave the steps open that the import of a client's VMs does not answer."""
+    _store_unvisited(
+        row, [step for step in BEFORE_LAST if step.slug not in ("project", "workload")]
+    )
+
+
 def open_first_step(request: PageRequest, row: PlanRow) -> HttpResponse:
     """Begin the first run of a plan that was created outside the wizard."""
     begin(request, row)
