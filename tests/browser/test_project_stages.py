@@ -175,4 +175,5 @@ def test_project_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     report = {"name": "report.htm", "mimeType": "text/html", "buffer": DATA}
     page.get_by_label("Test-Cluster report").set_input_files(report)
     hand.press("Upload report")
-    expect_step(page, "Handover: in progress", "Answer the open questions, then hand over")
+    expect(page.get_by_role("heading", name="This report is for other nodes")).to_be_visible()
+    expect_step(page, "Order: done", overdue)

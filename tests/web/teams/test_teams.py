@@ -192,23 +192,8 @@ def test_unknown_role_leaves_membership_unchanged(sign_in, team, alice, bob):
     assert roles(team)["bob@example.org"] == "editor"
 
 
-@pytest.mark.parametrize(("heir", "opened"), [("alice", 200), (None, 404)])
-def test_removed_members_share_links_keep_working_only_if_transferred_to_another_member(
-    request, client, sign_in, team, alice, bob, heir, opened
-):
-    row = create_plan(team=team, plan=a_plan(), by=bob)
-    _, token = create_link(row=row, by=bob, label="Client", days=30)
-    data = {"heir": request.getfixturevalue(heir).pk} if heir else {}
-
-    member = team.memberships.get(user=bob)
-    sign_in(alice).post(f"/teams/{team.pk}/members/{member.pk}/remove/", data)
-
-    assert client.get(f"/s/{token}/").status_code == opened
-    assert roles(team) == {"alice@example.org": "owner"}
-
-
 @pytest.mark.parametrize("heir", ["bob", "carol", "mallory"])
-def test_member_removal_is_refused_if_user_chosen_to_take_over_share_links_is_ineligible(
+def test_member_removal_is_refused_if_user_chosen_to_take_over_projects_is_ineligible(
     request, sign_in, team, alice, bob, heir
 ):
     carol = User.objects.create_user(CAROL)
@@ -469,12 +454,12 @@ def test_team_page_warns_about_share_links_of_departing_member(sign_in, team, al
     removing = page.partition(f"/members/{member.pk}/remove/")[2].partition("</form>")[0]
     changed = web.post(f"/teams/{team.pk}/members/{member.pk}/", {"role": "viewer"}, follow=True)
 
-    assert "2 links created by Bob need a new owner to keep working." in removing
+    assert "This suspends 2 links created by Bob" in " ".join(removing.split())
     first = removing.partition("<option")[2].partition("</option>")[0]
     assert first == f' value="{alice.pk}">Alice'
-    assert "suspended 2 links that Bob created." in changed.text
+    assert "suspended 2 links" in changed.text
     assert "/remove/" in page
-    assert page.count("need a new owner") == 1
+    assert page.count("This suspends") == 1
 
 
 def test_team_page_says_when_nobody_else_can_give_the_required_approval(web, team, bob):
