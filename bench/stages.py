@@ -54,9 +54,9 @@ def prepare_requests() -> dict[str, Request]:
     from tests.support.projects import accept, release, save
 
     plain = {"BACKEND": "django.contrib.staticfiles.storage.StaticFilesStorage"}
-    no_mail = "django.core.mail.backends.dummy.EmailBackend"
+    no_mail = {"default": {"BACKEND": "django.core.mail.backends.dummy.EmailBackend"}}
     storages = {**settings.STORAGES, "staticfiles": plain}
-    override_settings(STORAGES=storages, EMAIL_BACKEND=no_mail).enable()
+    override_settings(STORAGES=storages, MAILERS=no_mail).enable()
     Membership.objects.create(team=team, user=user, role="owner")
     web = Client(headers={"Host": "localhost"})
     web.force_login(user)

@@ -4,7 +4,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import django_stubs_ext
-from csp.constants import NONE, SELF
+from django.utils.csp import CSP
 
 from planner.env import (
     data_folder,
@@ -57,7 +57,6 @@ INSTALLED_APPS = [
     "allauth.socialaccount.providers.openid_connect",
     "crispy_forms",
     "crispy_bootstrap5",
-    "csp",
     "django_htmx",
     "ninja",
     "planner",
@@ -66,7 +65,7 @@ INSTALLED_APPS = [
 
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
-    "csp.middleware.CSPMiddleware",
+    "django.middleware.csp.ContentSecurityPolicyMiddleware",
     "planner.web.middleware.ProbeMiddleware",
     "whitenoise.middleware.WhiteNoiseMiddleware",
     "planner.web.request_log.RequestLogMiddleware",
@@ -106,7 +105,6 @@ TEMPLATES = [
 ]
 
 DATABASES = {"default": env_database("DATABASE_URL", VAR_DIR / "clusterwright.sqlite3")}
-DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
 
 AUTH_USER_MODEL = "planner.User"
 AUTHENTICATION_BACKENDS = ["allauth.account.auth_backends.AuthenticationBackend"]
@@ -131,11 +129,22 @@ LOGOUT_REDIRECT_URL = "account_login"
 _mail = env_mail("EMAIL_URL")
 MAIL_LEAVES = bool(_mail.host)
 MAIL_IS_DROPPED = bool(PUBLIC_URL) and not MAIL_LEAVES
-EMAIL_BACKEND = f"django.core.mail.backends.{'smtp' if MAIL_LEAVES else 'console'}.EmailBackend"
-EMAIL_HOST, EMAIL_PORT = _mail.host, _mail.port
-EMAIL_HOST_USER, EMAIL_HOST_PASSWORD = _mail.user, _mail.password
-EMAIL_USE_TLS, EMAIL_USE_SSL = _mail.starts_tls, _mail.tls
-EMAIL_TIMEOUT = 15
+MAILERS: dict[str, dict[str, object]] = {
+    "default": {"BACKEND": "django.core.mail.backends.console.EmailBackend"}
+}
+if MAIL_LEAVES:
+    MAILERS["default"] = {
+        "BACKEND": "django.core.mail.backends.smtp.EmailBackend",
+        "OPTIONS": {
+            "host": _mail.host,
+            "port": _mail.port,
+            "username": _mail.user,
+            "password": _mail.password,
+            "use_tls": _mail.starts_tls,
+            "use_ssl": _mail.tls,
+            "timeout": 15,
+        },
+    }
 DEFAULT_FROM_EMAIL = env_text(
     "MAIL_FROM", f"Clusterwright <clusterwright@{_public_host or 'localhost'}>"
 )
@@ -256,17 +265,16 @@ DATA_UPLOAD_MAX_MEMORY_SIZE = env_int("UPLOAD_MAX_BYTES", 25 * 1024 * 1024)
 DATA_UPLOAD_MAX_NUMBER_FIELDS = 25_000  # more than the largest page sends; checked by a test
 
 SECURE_CSP = {
-    "default-src": [NONE],
-    "script-src": [SELF],
-    "style-src": [SELF],
-    "img-src": [SELF, "data:"],
-    "font-src": [SELF],
-    "connect-src": [SELF],
-    "form-action": [SELF],
-    "frame-ancestors": [NONE],
-    "base-uri": [NONE],
+    "default-src": [CSP.NONE],
+    "script-src": [CSP.SELF],
+    "style-src": [CSP.SELF],
+    "img-src": [CSP.SELF, "data:"],
+    "font-src": [CSP.SELF],
+    "connect-src": [CSP.SELF],
+    "form-action": [CSP.SELF],
+    "frame-ancestors": [CSP.NONE],
+    "base-uri": [CSP.NONE],
 }
-CONTENT_SECURITY_POLICY = {"DIRECTIVES": SECURE_CSP}
 
 # Proxies whose client address header is trusted. Without HTTPS, the default is none.
 TRUSTED_PROXIES = env_networks("TRUSTED_PROXIES", "127.0.0.1 ::1" if HTTPS else "")

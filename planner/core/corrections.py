@@ -326,5 +326,7 @@ def _record_identities(plan: Plan, change: Plan, list_path: Names, items: list[_
             return replace(device, replacement=True)
         return device
 
-    plan = replace_at(plan, list_path, tuple(map(with_replacement, part_at(plan, list_path))))
-    return plan
+    marked: Plan = replace_at(
+        plan, list_path, tuple(map(with_replacement, part_at(plan, list_path)))
+    )
+    return marked

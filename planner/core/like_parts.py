@@ -48,7 +48,7 @@ def like_parts(plan: Plan) -> list[LikeParts]:
 
 def group_parts(plan: Plan, group_key: Callable[[HardwareKey, Any], Hashable]) -> list[LikeParts]:
     """Group the components by class, Windows Server version and ``group_key``."""
-    members_by_key: dict[Hashable, list[tuple[HardwareKey, Any, Version]]] = {}
+    members_by_key: dict[tuple[object, ...], list[tuple[HardwareKey, Any, Version]]] = {}
     for part_key, part, version in keyed_parts(plan):
         certified_version = None if isinstance(part, Processor) else version  # CPUs need none.
         key = (type(part), certified_version, group_key(part_key, part))

@@ -94,7 +94,7 @@ def test_reset_link_is_printed_only_on_a_local_installation(
     monkeypatch.setenv("PUBLIC_URL", public_url)
     monkeypatch.delenv("EMAIL_URL", raising=False)
     for name, value in runpy.run_path(str(FILE)).items():
-        if name.startswith(("EMAIL_", "MAIL_")):
+        if name.startswith(("MAILERS", "MAIL_")):
             setattr(settings, name, value)
 
     with django_capture_on_commit_callbacks(execute=True):

@@ -47,14 +47,14 @@ def test_one_message_names_every_missing_package(checkout, script, packages):
     assert packages_to_install(result) >= {"python3-venv", *packages}
 
 
-def test_old_python_is_named_with_a_newer_package(checkout):
+def test_old_python_is_named_with_the_required_version(checkout):
     write_program(checkout / "tools/python3", OLD_PYTHON)
 
     result = run(checkout, "bin/plan")
 
     assert result.returncode == 2
     assert "Python 3.10.12" in result.stderr
-    assert packages_to_install(result) == {"python3.11", "python3.11-venv"}
+    assert "Python 3.15" in result.stderr
 
 
 @pytest.mark.slow

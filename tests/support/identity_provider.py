@@ -43,7 +43,9 @@ class Provider(BaseHTTPRequestHandler):
             "/token": {
                 "access_token": "x",
                 "token_type": "Bearer",
-                "id_token": jwt.encode(stamp | self.claims, "k" * 32, "HS256"),
+                "id_token": jwt.encode(
+                    stamp | self.claims, jwt.Key.load("k" * 32, "HS256"), "HS256"
+                ),
             },
             "/userinfo": self.claims,
         }

@@ -27,7 +27,10 @@ CLIENT = ("zebrafinch",)  # the first team's client
 FOREIGN_CLIENT = ("waldkauz",)  # the other team's client
 HOST = "hooks.example.com"
 SETTINGS = {
-    "EMAIL_HOST_PASSWORD": "geheim-smtp",
+    "MAILERS": {
+        "default": {"BACKEND": "django.core.mail.backends.locmem.EmailBackend"},
+        "unused": {"OPTIONS": {"host": "mail.invalid", "password": "geheim-smtp"}},
+    },
     "METRICS_TOKEN": "geheim-metrics",
     "WEBHOOK_HOSTS": frozenset({HOST}),
     "SOCIALACCOUNT_PROVIDERS": {

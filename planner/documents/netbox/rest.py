@@ -113,7 +113,8 @@ class NetBox:
             with self._opener.open(request, timeout=TIMEOUT_S) as response:
                 body = response.read()
         except HTTPError as error:
-            raise self._error(error, writes=method != "GET") from None
+            with error:
+                raise self._error(error, writes=method != "GET") from None
         except (URLError, TimeoutError, HTTPException, ConnectionError) as error:
             cause = error.reason if isinstance(error, URLError) else error or type(error).__name__
             raise NetBoxError(f"{self.url} did not respond: {cause}") from None

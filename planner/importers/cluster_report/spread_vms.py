@@ -26,7 +26,7 @@ def planned_by_name(entry: Part, names: Iterable[str]) -> dict[str, Part]:
     disk_layouts = [entry["disks"]]
     for volume in additional_volumes(part_from_document(Vm, entry)):
         disk_layouts.append([disk | {"volume": volume} for disk in entry["disks"]])
-    planned = {}
+    planned: dict[str, Any] = {}
     for name in names:
         number = 1 if name == entry["name"] else int(name.rpartition("-")[2])
         disks = disk_layouts[(number - 1) % len(disk_layouts)]

@@ -1,6 +1,6 @@
 """Django's ``migrate`` command, extended to reach the migrations that were squashed.
 
-Django 5.2 can stop at such a migration only if the database has applied some, but not all, of them.
+Django can stop at such a migration only if the database has applied some, but not all, of them.
 This command therefore begins by applying the first of them, or by reverting the last.
 """
 

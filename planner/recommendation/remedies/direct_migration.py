@@ -106,7 +106,10 @@ def _with_cables(plan: Plan, ports: dict[str, tuple[Nic, ...]], others: Sequence
         for network, nic, far_nic in zip(
             networks, ports[node.name], ports[partner.name], strict=True
         ):
-            wiring = {"direct_cable": True, "switch_port": f"{partner.name} {far_nic.name}"}
+            wiring: dict[str, Any] = {
+                "direct_cable": True,
+                "switch_port": f"{partner.name} {far_nic.name}",
+            }
             nics[nic.name] = replace(nic, **no_wiring | wiring)
             interfaces.append(Interface(network=network.name, via=nic.name))
         nodes.append(replace(node, nics=tuple(nics.values()), interfaces=tuple(interfaces)))

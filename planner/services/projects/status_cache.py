@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from typing import cast
 
 from django.db import transaction
-from django.db.models import Max, Q
+from django.db.models import F, Max, Q
 from django.utils import timezone
 
 from planner.models import Project
@@ -73,7 +73,7 @@ def refresh_newest_statuses(rows: PlanQuerySet, limit: int = MAX_PER_REQUEST) ->
     """
     is_expired = Q(waiting_on=None) | Q(status_valid_until__lt=timezone.localdate())
     expired = Project.objects.filter(is_expired, pk__in=rows.order_by().values("project"))
-    newest = list(expired.alias(saved=Max("plans__changed_at")).order_by("-saved")[:limit])
+    newest = list(expired.alias(saved=Max("plans__changed_at")).order_by(F("saved").desc())[:limit])
     refresh_statuses(newest)
     return len(newest)
 

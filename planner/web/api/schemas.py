@@ -41,7 +41,7 @@ class Fault(Schema):
 
 WRONG_VALUE: JsonDict = {
     "type": "about:blank",
-    "title": "Unprocessable Entity",
+    "title": "Unprocessable Content",
     "status": 422,
     "detail": "The plan contains errors.",
     "faults": [{"place": "nodes[0].memory_gib", "message": "must be a number"}],

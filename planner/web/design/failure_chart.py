@@ -2,7 +2,6 @@
 
 import math
 from collections.abc import Mapping, Sequence
-from os.path import commonprefix
 
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
@@ -176,7 +175,10 @@ def fitting_names(names: Sequence[str], max_width: float) -> Sequence[str]:
     The common prefix of the names is dropped if necessary. If the shortened names still do not fit,
     the labels are empty.
     """
-    shared = commonprefix(names).rstrip("0123456789")  # noqa: RUF071 - names, not paths
+    shared = names[0]
+    while not all(name.startswith(shared) for name in names):
+        shared = shared[:-1]
+    shared = shared.rstrip("0123456789")
     short = [name.removeprefix(shared) for name in names]
     for labels in (names, short):
         if max(width_of(label, NOTE) for label in labels) < max_width:

@@ -91,7 +91,9 @@ class ServerTable(RowTable):
             tie_to_origin(form, self.field(key, "origin"), cells)
 
     def _columns(self, plan: Plan) -> tuple[Column, ...]:
-        columns = (server_origins.ORIGIN, *COLUMNS) if plan.is_change else COLUMNS
+        columns: tuple[Column, ...] = (
+            (server_origins.ORIGIN, *COLUMNS) if plan.is_change else COLUMNS
+        )
         if plan.moves_from_hosts:
             columns = (columns[0]._replace(field=COUNT_FROM_ZERO), *columns[1:])
         if not self.rooms:

@@ -187,7 +187,7 @@ def test_errors_use_problem_json_unless_plain_json_is_requested(ask, alice):
     assert problem["Content-Type"] == "application/problem+json"
     assert earlier["Content-Type"] == "application/json"
     assert problem.json() == earlier.json()
-    assert (problem.json()["status"], problem.json()["title"]) == (422, "Unprocessable Entity")
+    assert (problem.json()["status"], problem.json()["title"]) == (422, "Unprocessable Content")
 
 
 def test_project_with_several_clusters_has_one_option_with_worst_verdict(ask, alice, row, team):
