@@ -138,15 +138,15 @@ def holds_vms(work: Workload, nodes: int, cores: int, memory_gib: float) -> bool
     small, *larger = work.rows
     mixes = {}
     for mix in product(*(range(row.number + 1) for row in larger)):
-        free_gib = node_gib - sum(map(mul, mix, (row.memory_gib for row in larger)))
-        free_vcpus = node_vcpus - sum(map(mul, mix, (row.vcpus for row in larger)))
+        free_gib = node_gib - sum(map(mul, mix, (row.memory_gib for row in larger), strict=False))
+        free_vcpus = node_vcpus - sum(map(mul, mix, (row.vcpus for row in larger), strict=False))
         if free_gib >= 0 and free_vcpus >= 0:
             mixes[mix] = min(free_gib // small.memory_gib, free_vcpus // small.vcpus)
     room = {tuple(row.number for row in larger): 0.0}  # by the larger VMs that are still to place
     for _ in range(nodes):
         former_room, room = room, {}
         for waiting, mix in product(former_room, mixes):
-            rest = tuple(map(sub, waiting, mix))
+            rest = tuple(map(sub, waiting, mix, strict=False))
             if min(rest, default=0) >= 0:
                 room[rest] = max(room.get(rest, 0), former_room[waiting] + mixes[mix])
     return room.get((0,) * len(larger), 0) >= small.number
@@ -216,7 +216,7 @@ class Outcome(NamedTuple):
     faults: dict[str, str]  # a message for each rule with a finding of Risk or worse
     summary: str
 
-    def setbacks(self, before: "Outcome") -> list[str]:
+    def setbacks(self, before: Outcome) -> list[str]:
         if before.verdict == "refused":
             return []
         lines = [

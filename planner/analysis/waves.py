@@ -61,7 +61,7 @@ class MoveGroup:
     names: tuple[str, ...] = ()
     apart: frozenset[tuple[str, int]] = frozenset()
     moves_last: bool = False
-    pieces: tuple["MoveGroup", ...] = field(default=(), repr=False, compare=False)
+    pieces: tuple[MoveGroup, ...] = field(default=(), repr=False, compare=False)
 
     @property
     def has_domain_controller(self) -> bool:
@@ -71,7 +71,7 @@ class MoveGroup:
     def opposite_sides(self) -> set[tuple[str, int]]:
         return {(rule, 1 - side) for rule, side in self.apart}
 
-    def is_separated_from(self, other: "MoveGroup") -> bool:
+    def is_separated_from(self, other: MoveGroup) -> bool:
         """Return whether an anti-affinity rule forbids migrating both groups in one wave."""
         return bool(self.opposite_sides & other.apart)
 
@@ -111,7 +111,7 @@ class MoveRules:
     change_percent_per_day: float = 5
     days_since_copy: float = 1
 
-    def for_vms(self, vms: int) -> "MoveRules":
+    def for_vms(self, vms: int) -> MoveRules:
         """Return these rules with a default limit on VMs per wave, unless the user set one.
 
         The default grows with ``vms``, the total number of VMs to migrate.

@@ -316,7 +316,7 @@ class ChangePlan:
         return next((task for task in self.tasks if task.kind == "full_validation"), None)
 
     @property
-    def without_full_validation(self) -> "ChangePlan":
+    def without_full_validation(self) -> ChangePlan:
         """Return the change itself, without the validation that can be scheduled separately."""
         tasks = tuple(task for task in self.tasks if task.kind != "full_validation")
         return replace(self, tasks=tasks)

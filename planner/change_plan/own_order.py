@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Mapping, Sequence
 from itertools import combinations
-from typing import TypeVar
 
 from planner.change_plan.approaches import Course
 from planner.change_plan.keys import RENAME, is_own_key, is_repair_key
@@ -13,12 +12,11 @@ from planner.change_plan.simulation import Simulation
 from planner.change_plan.states import Done, Operation
 from planner.change_plan.wording import describe
 
-Item = TypeVar("Item")
 FIXED_KEYS = frozenset({"prepare", RENAME, "validate", "full_validation"})
 USES_NEW_NAMES = "The other tasks use the new names."
 
 
-def rearranged(items: Mapping[str, Item], wanted: Sequence[str]) -> list[Item]:
+def rearranged[Item](items: Mapping[str, Item], wanted: Sequence[str]) -> list[Item]:
     """Sort the items whose keys are in ``wanted``. The others keep their places."""
     listed = [key for key in dict.fromkeys(wanted) if key in items]
     following = iter(listed)

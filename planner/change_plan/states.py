@@ -36,7 +36,7 @@ class Operation:
     subject: str
     edits: Edits = field(repr=False)
     ends_old_setup: bool = False
-    needs: dict["Operation", str] = field(default_factory=dict, repr=False)
+    needs: dict[Operation, str] = field(default_factory=dict, repr=False)
 
 
 Done = frozenset[Operation]

@@ -89,7 +89,7 @@ class Task:
     is_estimate: bool = False  # The consultant has stated the downtime.
     optional_tests: tuple[OptionalTest, ...] = ()
     sides: Sides | None = field(default=None, repr=False)  # only with kept hosts
-    unedited: "Task | None" = field(default=None, repr=False)
+    unedited: Task | None = field(default=None, repr=False)
 
     @property
     def kind(self) -> Kind:

@@ -102,7 +102,7 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
     return 1 if result.refused else 0
 
 
-def _preview_and_apply(netbox: "NetBox", plan: Plan, options: argparse.Namespace) -> "Result":
+def _preview_and_apply(netbox: NetBox, plan: Plan, options: argparse.Namespace) -> Result:
     """Print the changes to NetBox, and write them if the user confirms."""
     from planner.documents.netbox.mapping import netbox_objects
     from planner.documents.netbox.removal import remove
@@ -153,7 +153,7 @@ def _print(lines: Iterable[str]) -> None:
     sys.stdout.flush()  # so that this appears before the messages on standard error
 
 
-def _lines(result: "Result", *, deletes: bool) -> Iterator[str]:
+def _lines(result: Result, *, deletes: bool) -> Iterator[str]:
     """Yield lines that preview what the export would create, change or skip in NetBox.
 
     ``deletes`` says whether objects that are no longer in the plan would be deleted.
@@ -205,7 +205,7 @@ def _names(names: Iterable[str]) -> str:
     return abbreviate_names(names, MAX_NAMES)
 
 
-def _change(change: "ObjectChange") -> str:
+def _change(change: ObjectChange) -> str:
     from planner.documents.netbox.objects import KINDS
 
     fields = (

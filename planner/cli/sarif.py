@@ -112,7 +112,7 @@ def _line_of_fault(text: str, steps: Sequence[str | int]) -> int:
         return line_of(locate(text), steps)
     except json.JSONDecodeError as error:
         return error.lineno
-    except (ValueError, RecursionError):  # the JSON parser hit one of its limits
+    except ValueError, RecursionError:  # the JSON parser hit one of its limits
         return 1
 
 

@@ -7,7 +7,7 @@ that new hardware takes over an existing name.
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
-from typing import Any, NamedTuple, TypeVar, cast
+from typing import Any, NamedTuple, cast
 
 from planner.core.added_parts import differs
 from planner.core.caching import once_per_plan
@@ -21,7 +21,6 @@ from planner.core.renaming import rename_all_references
 from planner.schema import Node, OwnWork, StorageArray, Switch
 
 Device = Node | Switch | StorageArray
-SomeDevice = TypeVar("SomeDevice", bound=Device)
 
 
 class DeviceList(NamedTuple):
@@ -76,7 +75,7 @@ def devices(plan: Plan) -> tuple[Device, ...]:
     return (*plan.nodes, *plan.switches, *plan.storage.arrays)
 
 
-def existing_device(plan: Plan, device: SomeDevice) -> SomeDevice | None:
+def existing_device[SomeDevice: Device](plan: Plan, device: SomeDevice) -> SomeDevice | None:
     """Return a device as it is in the baseline, or None if it is new or there is no baseline."""
     return cast("SomeDevice | None", _existing_devices(plan).get(_key(device)))
 

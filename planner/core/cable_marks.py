@@ -6,7 +6,6 @@ the exceptions: a cable that moves to new hardware, and an added one between exi
 
 from collections import Counter
 from dataclasses import replace
-from typing import TypeVar
 
 from planner.core.assumptions import is_assumed
 from planner.core.host_ports import is_direct
@@ -14,10 +13,9 @@ from planner.core.plan import Plan
 from planner.schema import ArrayPort, Hba, Nic
 
 AnyPort = Nic | Hba | ArrayPort
-Port = TypeVar("Port", Nic, Hba, ArrayPort)
 
 
-def with_cables_marked(
+def with_cables_marked[Port: (Nic, Hba, ArrayPort)](
     before: Plan, old_ports: tuple[Port, ...], after: Plan, ports: tuple[Port, ...], *, buys: bool
 ) -> tuple[Port, ...]:
     """Share out the client's cables among a device's ports, first to those that had one.

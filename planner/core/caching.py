@@ -4,17 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import cache, wraps
-from typing import TYPE_CHECKING, ParamSpec, TypeVar, cast
+from typing import TYPE_CHECKING, cast
 
 if TYPE_CHECKING:
     from planner.core.plan import Plan
 
-P = ParamSpec("P")
-R = TypeVar("R")
-A = TypeVar("A")
 
-
-def cache_for_process(function: Callable[P, R]) -> Callable[P, R]:
+def cache_for_process[**P, R](function: Callable[P, R]) -> Callable[P, R]:
     """Cache a function's results for the lifetime of the process.
 
     This is ``functools.cache``, but it keeps the function's type signature, so that type checkers
@@ -23,7 +19,7 @@ def cache_for_process(function: Callable[P, R]) -> Callable[P, R]:
     return cast("Callable[P, R]", cache(function))
 
 
-def once_per_plan(function: Callable[[Plan], R]) -> Callable[[Plan], R]:
+def once_per_plan[R](function: Callable[[Plan], R]) -> Callable[[Plan], R]:
     """Cache a function's result on the immutable plan that it was called with.
 
     Use this only for functions that depend on nothing but the plan. Callers must not modify the
@@ -42,7 +38,7 @@ def once_per_plan(function: Callable[[Plan], R]) -> Callable[[Plan], R]:
     return answer
 
 
-def latest_per_plan(function: Callable[[Plan, A], R]) -> Callable[[Plan, A], R]:
+def latest_per_plan[A, R](function: Callable[[Plan, A], R]) -> Callable[[Plan, A], R]:
     """Cache like ``once_per_plan``, for the second argument None and for its latest other value."""
     key = _key(function)
 
@@ -58,7 +54,7 @@ def latest_per_plan(function: Callable[[Plan, A], R]) -> Callable[[Plan, A], R]:
     return answer
 
 
-def copy_cached(function: Callable[[Plan], R], old: Plan, new: Plan) -> None:
+def copy_cached[R](function: Callable[[Plan], R], old: Plan, new: Plan) -> None:
     """Copy the cached result of ``function``, if there is one, from plan ``old`` to ``new``.
 
     The caller must know that the result is the same for both plans.

@@ -2,17 +2,15 @@
 
 import re
 from dataclasses import MISSING, fields, replace
-from typing import Any, TypeVar
+from typing import Any
 
 from planner.core.purchase_marks import as_new
 from planner.core.structure import part_of
 from planner.schema import Node, StorageArray, Switch
 from planner.schema.field_info import fields_with
 
-T = TypeVar("T")
 
-
-def copy_as(item: T, name: str) -> T:
+def copy_as[T](item: T, name: str) -> T:
     """Return a copy of a list item under another name. A node's IQN follows the name.
 
     The copy of a device is another device, which the client does not have yet.

@@ -26,10 +26,10 @@ class DevicePath(NamedTuple):
     is_new: bool
 
     @classmethod
-    def of(cls, device: Device, *, is_new: bool) -> "DevicePath":
+    def of(cls, device: Device, *, is_new: bool) -> DevicePath:
         return cls(path(*DEVICE_LISTS[type(device)].names, device.name).casefold(), is_new)
 
-    def is_beside(self, other: "DevicePath") -> bool:
+    def is_beside(self, other: DevicePath) -> bool:
         """Return whether both devices are in the same list of the same plan."""
         return self.is_new == other.is_new and names_in(self.path)[0] == names_in(other.path)[0]
 

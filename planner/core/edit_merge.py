@@ -161,7 +161,7 @@ def _assumed_by_path(field: str, edits: list[PlanEdit]) -> dict[str, bool]:
     """
     assumed_by_path = {}
     for pairs in zip(*(edit.pairs(field) for edit in edits), strict=True):
-        in_base, in_mine, in_theirs = map(_was_assumed, edits, pairs)
+        in_base, in_mine, in_theirs = map(_was_assumed, edits, pairs, strict=False)
         assumed_by_path[pairs[0].path] = _is_assumed_after_merge(in_base, in_mine, in_theirs)
     return assumed_by_path
 

@@ -370,7 +370,7 @@ def map_parts(plan: Plan, pattern: str, change: Callable[[Names, Any], Any]) -> 
         step = steps[len(names)]
         if step == "*":
             items = [visit((*names, member_name(item)), item) for item in part]
-            is_unchanged = all(map(is_, items, part))
+            is_unchanged = all(map(is_, items, part, strict=False))
             return part if is_unchanged else tuple(items)
         old = getattr(part, step)
         new = visit((*names, step), old)

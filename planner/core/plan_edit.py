@@ -127,7 +127,7 @@ class PlanEdit:
         if isinstance(new, str):
             return self._is_same_item(old, new)
         # The field lists several names, such as a VM's possible owners.
-        return len(old) == len(new) and all(map(self._is_same_item, old, new))
+        return len(old) == len(new) and all(map(self._is_same_item, old, new, strict=False))
 
     def _is_same_item(self, old_name: str, new_name: str) -> bool:
         old_name, new_name = old_name.casefold(), new_name.casefold()

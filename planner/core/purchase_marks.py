@@ -1,12 +1,10 @@
 """Clears the *marks* of a device: the fields that say what the client has and what is bought."""
 
 from dataclasses import replace
-from typing import Any, TypeVar
+from typing import Any
 
 from planner.schema import Node, StorageArray, Switch
 
-Part = TypeVar("Part")
-SomeDevice = TypeVar("SomeDevice", bound=Node | Switch | StorageArray)
 MARK_FIELDS = (
     "owned",
     "owned_cable",
@@ -24,7 +22,7 @@ PART_LISTS: dict[type, tuple[str, ...]] = {
 }
 
 
-def without_marks(part: Part, *, owned: bool | None = None) -> Part:
+def without_marks[Part](part: Part, *, owned: bool | None = None) -> Part:
     """Return a device or a part of one with no mark other than its own ``owned``."""
     values: dict[str, Any] = {name: None for name in MARK_FIELDS if hasattr(part, name)}
     values["owned"] = owned
@@ -35,11 +33,11 @@ def without_marks(part: Part, *, owned: bool | None = None) -> Part:
     return replace(part, **values)  # type: ignore[type-var]  # All parts are dataclasses.
 
 
-def as_new(part: Part) -> Part:
+def as_new[Part](part: Part) -> Part:
     """Return a device or a part of one as something to buy as a whole."""
     return without_marks(part, owned=False)
 
 
-def as_delivered(device: SomeDevice) -> SomeDevice:
+def as_delivered[SomeDevice: Node | Switch | StorageArray](device: SomeDevice) -> SomeDevice:
     """Return a device with nothing left to buy. If ``owned`` is not set, it stays that way."""
     return without_marks(device, owned=None if device.owned is None else True)

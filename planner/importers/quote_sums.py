@@ -6,13 +6,12 @@ of these twice, or not at all, changes a cost without any sign.
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import accumulate, combinations, groupby, takewhile
-from typing import Literal, NamedTuple, TypeVar
+from typing import Literal, NamedTuple
 
 from planner.core.grouping import by_key
 from planner.importers.quotes import Columns, Quote, QuoteRow
 
 Kind = Literal["total", "bundle", "hidden", "price-unit"]
-Member = TypeVar("Member")
 MAX_SEPARATE_DOUBTS = 8  # With more before one total, those of a kind stand or fall together.
 
 
@@ -90,7 +89,7 @@ def _indexes(doubts: Sequence[Doubt]) -> set[int]:
     return {row.index for doubt in doubts for row in doubt.rows}
 
 
-def _subsets(members: Sequence[Member]) -> Iterator[tuple[Member, ...]]:
+def _subsets[Member](members: Sequence[Member]) -> Iterator[tuple[Member, ...]]:
     for count in range(len(members) + 1):
         yield from combinations(members, count)
 

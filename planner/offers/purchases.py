@@ -56,7 +56,7 @@ class Purchase(NamedTuple):
     quantity: int
     item: str
 
-    def with_quantity(self, quantity: int) -> "Purchase":
+    def with_quantity(self, quantity: int) -> Purchase:
         return Purchase(quantity, self.item)
 
 

@@ -7,7 +7,6 @@ from collections import defaultdict
 from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import combinations, product
-from typing import TypeVar
 
 from planner.core.grouping import by_key
 from planner.core.host_ports import ports
@@ -17,7 +16,6 @@ from planner.offers.pieces import Hardware, hardware, server_piece, switch_piece
 from planner.offers.schema import DESIGN, Piece, Price
 from planner.schema import Hba, Nic, Node, StorageArray, Switch
 
-Port = TypeVar("Port", Nic, Hba)
 MAX_COMBINED_CARDS = 6  # Each further card doubles the combinations.
 
 
@@ -107,5 +105,7 @@ def _adapter_variants(node: Node) -> Iterator[tuple[str, ...]]:
             yield server_piece(replace(node, nics=nics, hbas=hbas)).inside
 
 
-def _without_models(adapters: tuple[Port, ...], unnamed: Container[object]) -> tuple[Port, ...]:
+def _without_models[Port: (Nic, Hba)](
+    adapters: tuple[Port, ...], unnamed: Container[object]
+) -> tuple[Port, ...]:
     return tuple(replace(port, model=None) if port in unnamed else port for port in adapters)

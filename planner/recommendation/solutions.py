@@ -29,7 +29,7 @@ class Solution:
     trial: Trial
     used_remedies: frozenset[Remedy] = frozenset()
     purposes: Mapping[Step, list[Finding]] = field(default_factory=dict)  # the faults it addresses
-    forks: Mapping[Remedy, "Solution"] = field(default_factory=dict)  # the state before a remedy
+    forks: Mapping[Remedy, Solution] = field(default_factory=dict)  # the state before a remedy
 
 
 class Search:

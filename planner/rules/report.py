@@ -353,4 +353,6 @@ def _matches_pattern(subject: str, pattern: str) -> bool:
     """Return whether a path starts with the names in a pattern. Further names are ignored."""
     names = names_in(subject)
     name_patterns = names_in(pattern)
-    return len(names) >= len(name_patterns) and all(map(fnmatchcase, names, name_patterns))
+    return len(names) >= len(name_patterns) and all(
+        map(fnmatchcase, names, name_patterns, strict=False)
+    )

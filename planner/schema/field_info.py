@@ -2,9 +2,8 @@
 
 from dataclasses import MISSING, dataclass, field, fields
 from functools import cache
-from typing import Any, Literal, TypeVar, dataclass_transform
+from typing import Any, Literal, dataclass_transform
 
-T = TypeVar("T")
 STRICT: dict[str, Any] = {"extra": "forbid", "strict": True}
 
 
@@ -47,7 +46,7 @@ def optional(
 
 
 @dataclass_transform(kw_only_default=True, frozen_default=True, field_specifiers=(required,))
-def plan_model(cls: type[T]) -> type[T]:
+def plan_model[T](cls: type[T]) -> type[T]:
     """Turn a class into a frozen plan dataclass with strict JSON validation."""
     cls.__pydantic_config__ = STRICT  # type: ignore[attr-defined]  # read by pydantic
     return dataclass(frozen=True, slots=True, kw_only=True)(cls)

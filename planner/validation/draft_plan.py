@@ -10,7 +10,6 @@ import statistics
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from contextlib import suppress
-from typing import TypeVar
 
 from planner import plan_json, sandbox
 from planner.core.formatting import join_names
@@ -29,8 +28,6 @@ from planner.validation.report_files.tables import Record, Tables, server_key
 from planner.validation.report_files.terms import UPLOAD_HINT
 from planner.validation.report_mismatches import computer_name, possible_times
 
-T = TypeVar("T", bound=Hashable)
-V = TypeVar("V")
 Subnet = ipaddress.IPv4Network | ipaddress.IPv6Network
 
 MISSING = (
@@ -500,7 +497,7 @@ def _version(machine: ReportedNode, system: str) -> Version | None:
     )
 
 
-def _check_size(items: list[V]) -> list[V]:
+def _check_size[V](items: list[V]) -> list[V]:
     """Return a list of items read from the report, or raise ``Refusal`` if it is too long.
 
     More than ``MAX_ITEMS`` items cannot belong to one cluster, and comparing all their names would
@@ -536,7 +533,7 @@ def _match_keywords(texts: Mapping[str, str], meanings: Mapping[str, str]) -> di
     return values
 
 
-def _common_value(values: Iterable[T | None]) -> T | None:
+def _common_value[T: Hashable](values: Iterable[T | None]) -> T | None:
     """Return the value that all items share, or None if they differ."""
     distinct = set(values)
     return distinct.pop() if len(distinct) == 1 else None

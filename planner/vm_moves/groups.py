@@ -31,7 +31,7 @@ class Grouping(NamedTuple):
 
     entered: list[tuple[Application, list[Unit]]]
     suggested: list[tuple[str, list[Unit]]]
-    separation: "Separation"
+    separation: Separation
 
 
 def group_vms(

@@ -171,7 +171,7 @@ class RunningCosts:
         return tuple(period for period in self.periods if period % self._term(period) == 0)
 
     @property
-    def quoted(self) -> "RunningCosts | None":
+    def quoted(self) -> RunningCosts | None:
         """Return a copy of this cost comparison without estimated prices, for a proposal.
 
         It only covers the periods for which there is a quoted VMware price. Return None if there is
@@ -462,7 +462,7 @@ class RunningCosts:
             for (per, origin), texts in texts_by_source.items()
         )
 
-    def others(self) -> Iterator[tuple[str, "RunningCosts"]]:
+    def others(self) -> Iterator[tuple[str, RunningCosts]]:
         """Yield (label, cost comparison) pairs for what-if variants of this comparison.
 
         Each variant changes one assumption: the old hosts have to be replaced anyway, VMware's

@@ -47,7 +47,7 @@ def is_confirmed(request: HttpRequest) -> bool:
     return CONFIRMED in request.POST
 
 
-def posted_files(request: HttpRequest) -> "MultiValueDict[str, UploadedFile[Any]]":
+def posted_files(request: HttpRequest) -> MultiValueDict[str, UploadedFile[Any]]:
     """Return the uploaded files, or those that a preview page has posted again as "file"."""
     if PREVIEWED_FILE not in request.POST:
         return request.FILES

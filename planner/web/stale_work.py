@@ -54,7 +54,7 @@ class SeenRevision:
         return is_regrouped(key, self.plan, self.opened.plan)
 
 
-def current_form(
+def current_form[Form_co: WorkForm](
     request: PageRequest, opened: OpenedPlan, build: FormFactory[Form_co]
 ) -> Form_co | None:
     """Return the request's form. If it followed a link to work that is gone, say so instead."""
@@ -78,7 +78,7 @@ def current_form(
     return form
 
 
-def _linked_form(
+def _linked_form[Form_co: WorkForm](
     request: PageRequest, seen: SeenRevision, build: FormFactory[Form_co]
 ) -> Form_co | None:
     form = build(None, query=request.GET, plan=seen.plan)
@@ -95,7 +95,9 @@ def _linked_form(
     return build(None, query=query, plan=seen.opened.plan)
 
 
-def _merged_form(data: QueryDict, seen: SeenRevision, build: FormFactory[Form_co]) -> Form_co:
+def _merged_form[Form_co: WorkForm](
+    data: QueryDict, seen: SeenRevision, build: FormFactory[Form_co]
+) -> Form_co:
     """Return a form with the user's changes, and with the current values in all other fields."""
     posted = build(data, query=QueryDict(), plan=seen.plan)
     merged = cast(QueryDict, posted.data).copy()

@@ -44,7 +44,7 @@ def without_additions(current, recorded):
         shared_keys = current.keys() & recorded.keys()
         return {key: without_additions(current[key], recorded[key]) for key in shared_keys}
     if isinstance(current, list) and isinstance(recorded, list) and len(current) == len(recorded):
-        return list(map(without_additions, current, recorded))
+        return list(map(without_additions, current, recorded, strict=False))
     return current
 
 

@@ -273,7 +273,7 @@ def a_table(*rows, headers=("Name", "Same", "Empty", "Own", "Ready")):
     return Table(
         "Things",
         tuple(Heading(header, 20, kind) for header, kind in zip(headers, kinds, strict=True)),
-        tuple(tuple(map(TableCell, row, kinds)) for row in rows),
+        tuple(tuple(map(TableCell, row, kinds, strict=False)) for row in rows),
     )
 
 

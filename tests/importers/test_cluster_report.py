@@ -50,13 +50,13 @@ def test_report_with_random_values_is_rejected_or_yields_valid_plan(seed):
                     for key in place[:-1]:
                         holder = holder[key]
                     holder[place[-1]] = chance.choice(ANYTHING)
-                except (KeyError, IndexError, TypeError):
+                except KeyError, IndexError, TypeError:
                     continue  # a parent value was already replaced
             try:
                 read = read_cluster_report(json.dumps(report).encode())
                 compare_with_cluster(plan, read)
                 found = (new_plan(read), lay_over(read, plan).plan)
-            except (NotAClusterReportError, OtherClusterError):
+            except NotAClusterReportError, OtherClusterError:
                 continue
             for each in found:
                 assert plan_json.loads(plan_json.dumps(each)) == each

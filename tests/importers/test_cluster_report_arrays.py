@@ -47,7 +47,7 @@ def plan_with(first, second=None, paths=None):
 
 
 def per_port(targets):
-    return list(map(session, targets, PORTALS))
+    return list(map(session, targets, PORTALS, strict=False))
 
 
 def new_risks(plan):

@@ -51,7 +51,7 @@ LIST = [heads.split(",")[0] for heads in SPELLINGS["Vm"].values()]
 def test_vm_import_with_arbitrary_cells_yields_valid_plan(files):
     try:
         inventory = read(*files)
-    except (sandbox.Refusal, MissingColumnsError):  # no row has a name
+    except sandbox.Refusal, MissingColumnsError:  # no row has a name
         return
 
     plan = canonical(merge_inventory(a_plan(), inventory, ImportChoices()).plan)

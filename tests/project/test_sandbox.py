@@ -162,7 +162,7 @@ def test_busy_subprocess_cleans_up_and_exits_when_parent_is_killed(tmp_path):
 def _runs(pid):
     try:
         return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return False
 
 

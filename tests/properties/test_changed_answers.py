@@ -92,7 +92,7 @@ def changed_back(plan, name, original):
         return change_answers(plan, answers.with_defaults(name))
     value = getattr(former, name)
     if name == "vms":  # The wizard asks for the VMs' sizes, but not for their volumes.
-        value = tuple(map(with_sizes_of, plan.vms, value))
+        value = tuple(map(with_sizes_of, plan.vms, value, strict=False))
     # Some arrays get a standby controller behind switches, which rules out direct cables.
     return change_answers(plan, answers.given(standby=former.standby, **{name: value}))
 
@@ -157,7 +157,7 @@ def test_fewer_vms_and_then_as_many_as_before_restore_the_sizes(storage):
     fewer = tuple(replace(vm, count=3) if vm.name == "Medium" else vm for vm in plan.vms)
 
     changed = change_answers(plan, answers_of(plan).given(vms=fewer))
-    restored = tuple(map(with_sizes_of, changed.vms, plan.vms))
+    restored = tuple(map(with_sizes_of, changed.vms, plan.vms, strict=False))
 
     assert sizes(change_answers(changed, answers_of(changed).given(vms=restored))) == sizes(plan)
 

@@ -673,17 +673,17 @@ class Answers:
     warnings: tuple[FieldFault, ...] = field(default=(), compare=False)  # about an answer file
     fallbacks: tuple[Fallback, ...] = field(default=(), compare=False)
 
-    def given(self, **values: Any) -> "Answers":
+    def given(self, **values: Any) -> Answers:
         """Return a copy with these answers entered, so that they are no longer defaults."""
         return replace(self, **values, defaults=self.defaults.difference(values))
 
-    def with_defaults(self, *names: str) -> "Answers":
+    def with_defaults(self, *names: str) -> Answers:
         """Return a copy in which these answers get their defaults again, or else are empty."""
         empty_values = {name: getattr(EMPTY, name) for name in names if not QUESTIONS[name].default}
         defaults = self.defaults.union(names).difference(empty_values)
         return replace(self, **empty_values, defaults=defaults)
 
-    def changed_from(self, before: "Answers") -> frozenset[str]:
+    def changed_from(self, before: Answers) -> frozenset[str]:
         """Return the names of the answers that differ, or were entered or reset since."""
         differing = {name for name in QUESTIONS if getattr(self, name) != getattr(before, name)}
         newly_entered = before.defaults - self.defaults

@@ -203,7 +203,9 @@ def _has_these_cards(plan: Plan, new_cards: Sequence[Card]) -> bool:
     if not has_layout:  # An answer file counts on its ports being numbered in order.
         return tuple(new_cards) == cards(plan)
     old_cards = cards(plan)
-    return len(new_cards) == len(old_cards) and all(map(_has_same_ports, old_cards, new_cards))
+    return len(new_cards) == len(old_cards) and all(
+        map(_has_same_ports, old_cards, new_cards, strict=False)
+    )
 
 
 def _has_same_ports(old: Card, new: Card) -> bool:

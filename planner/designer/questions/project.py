@@ -97,7 +97,7 @@ def _fill_empty_values(part: Any, old_part: Any) -> Any:
         if value in UNSET or field == "highly_available":
             values[field] = old_value
         elif nested and isinstance(value, tuple):
-            existing_items = map(_fill_empty_values, value, old_value)
+            existing_items = map(_fill_empty_values, value, old_value, strict=False)
             added_items = value[len(old_value) :]
             values[field] = (*existing_items, *added_items)
     return replace(part, **values) if values else part

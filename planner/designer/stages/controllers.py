@@ -98,4 +98,6 @@ def _copy_ports(ports: Sequence[ArrayPort], controller: str) -> list[ArrayPort]:
         names = [controller + port.name.removeprefix("A") for port in ports]
     else:
         names = extend_names([port.name for port in ports], 2 * len(ports))[len(ports) :]
-    return [replace(copy, controller=controller) for copy in map(copy_as, ports, names)]
+    return [
+        replace(copy, controller=controller) for copy in map(copy_as, ports, names, strict=False)
+    ]

@@ -26,7 +26,7 @@ class Block:
 
     lines: tuple[tuple[str, Face], ...] = ()
 
-    def __add__(self, other: "Block") -> "Block":
+    def __add__(self, other: Block) -> Block:
         return Block(self.lines + other.lines)
 
     @property

@@ -6,9 +6,8 @@ for it. Code that computes an argument from a plan value passes the result throu
 
 import re
 from collections.abc import Iterable
-from typing import TypeVar, cast
+from typing import cast
 
-T = TypeVar("T", str, int)
 NOT_IN_LABELS = re.compile(r"[^\w .()\[\]*?-]")
 ASSUMED_MARK = "*"
 ASSUMED_NOTE = f"{ASSUMED_MARK} Assumed, at least in part. Check it before you make the change."
@@ -35,7 +34,7 @@ class _GuessedNumber(Guess, int):
     pass
 
 
-def guess(value: T, label: str) -> T:
+def guess[T: (str, int)](value: T, label: str) -> T:
     marked = _GuessedText(value) if isinstance(value, str) else _GuessedNumber(value)
     marked.label = NOT_IN_LABELS.sub("_", label)
     return cast("T", marked)
@@ -51,7 +50,7 @@ def assumed_mark(value: object) -> str:
     return ASSUMED_MARK if isinstance(value, Guess) else ""
 
 
-def derived(value: T, source: object, label: str = "") -> T:
+def derived[T: (str, int)](value: T, source: object, label: str = "") -> T:
     """Return ``value``, as a guess if ``source`` is one. It has the same label by default."""
     return guess(value, label or source.label) if isinstance(source, Guess) else value
 

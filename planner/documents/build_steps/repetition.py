@@ -12,7 +12,7 @@ each group's lines again, with the values that are the same throughout the group
 
 from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass
-from typing import Generic, TypeVar
+from typing import TypeVar
 
 from planner.documents.build_steps.command_line import Code, Value, argument, block, literal
 from planner.documents.content.steps import Commands
@@ -26,7 +26,7 @@ Values = dict[str, Value]
 
 
 @dataclass(frozen=True, slots=True)
-class _Group(Generic[T]):
+class _Group[T]:
     """Items that share their command lines. ``rows`` has the variable values of each item."""
 
     lines: tuple[str, ...]
@@ -35,7 +35,7 @@ class _Group(Generic[T]):
     rows: list[Values]
 
 
-def _write(
+def _write[T](
     write: Writer[T], item: T, constants: Collection[str] = ()
 ) -> tuple[tuple[str, ...], Values]:
     """Return an item's command lines, and the values of the variables in them.
@@ -54,7 +54,7 @@ def _write(
     return lines, values
 
 
-def _group_by_commands(items: Iterable[T], write: Writer[T]) -> Iterator[_Group[T]]:
+def _group_by_commands[T](items: Iterable[T], write: Writer[T]) -> Iterator[_Group[T]]:
     """Group the items whose commands differ only in their values, skipping those without any."""
     groups: dict[tuple[str, ...], _Group[T]] = {}
     for item in items:
@@ -69,7 +69,7 @@ def _group_by_commands(items: Iterable[T], write: Writer[T]) -> Iterator[_Group[
         yield _inline_constants(group, write)
 
 
-def _inline_constants(group: _Group[T], write: Writer[T]) -> _Group[T]:
+def _inline_constants[T](group: _Group[T], write: Writer[T]) -> _Group[T]:
     """Write a group's commands again, with variables only for the values that really differ."""
     constants = set()
     for name, first_value in group.rows[0].items():
@@ -93,7 +93,7 @@ def per_node(nodes: Collection[Node], write: Writer[Node]) -> Iterator[Commands]
         yield Commands(group.lines, label=label)
 
 
-def per_item(function: str, items: Iterable[T], write: Writer[T]) -> Iterator[str]:
+def per_item[T](function: str, items: Iterable[T], write: Writer[T]) -> Iterator[str]:
     """Yield the commands for all items, in the shortest form that fits.
 
     Items that differ in a single string become a ``foreach`` loop. If they differ in more, the
@@ -113,7 +113,7 @@ def per_item(function: str, items: Iterable[T], write: Writer[T]) -> Iterator[st
             yield from _function_and_calls(function, group)
 
 
-def _function_and_calls(function: str, group: _Group[T]) -> Iterator[str]:
+def _function_and_calls[T](function: str, group: _Group[T]) -> Iterator[str]:
     parameters = ", ".join(f"${name}" for name in group.variables)
     yield from block(f"function {function}({parameters})", group.lines)
     for row in group.rows:

@@ -28,7 +28,7 @@ class Transition:
     is_rollback: bool = False
     receives_stopped_vms: bool = False  # the task's node, once it is back in service
 
-    def reversed(self) -> "Transition":
+    def reversed(self) -> Transition:
         return replace(self, before=self.after, after=self.before, is_rollback=True)
 
     @property

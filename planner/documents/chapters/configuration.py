@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from math import ceil
 from operator import itemgetter
-from typing import Any, TypeVar
+from typing import Any
 
 from planner.core.caching import once_per_plan
 from planner.core.formatting import and_list, gib, whole_gib
@@ -18,7 +18,6 @@ from planner.documents.content.groups import make_grouped_table
 from planner.documents.content.lean import fit_columns, lean
 from planner.schema import Network, Node
 
-T = TypeVar("T")
 Values = Mapping[str, Any]
 Setting = tuple[str, str | None]  # a setting without a value is not printed
 Row = tuple[str | None, ...]
@@ -53,7 +52,7 @@ def size_text(plan: Plan, size_gib: float | None) -> str | None:
     return whole_gib(size_gib) if plan.is_existing and size_gib >= ROUND_FROM_GIB else gib(size_gib)
 
 
-def even_parts(columns: Sequence[T], most: int) -> list[Sequence[T]]:
+def even_parts[T](columns: Sequence[T], most: int) -> list[Sequence[T]]:
     """Split columns evenly into as few tables as possible, each with ``most`` columns or fewer."""
     if not columns:
         return []

@@ -64,8 +64,8 @@ class Item:
 
     kind: str
     name: str
-    values: "Values"
-    initial: "Values"
+    values: Values
+    initial: Values
 
 
 Value = str | float | bool | Item | tuple[Item, ...] | None

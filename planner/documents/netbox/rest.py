@@ -133,7 +133,7 @@ class NetBox:
             )
         try:
             message = " ".join(error_messages(json.loads(error.read())))
-        except (ValueError, HTTPException, OSError):
+        except ValueError, HTTPException, OSError:
             message = str(error.reason)
         if writes and error.code in REFUSAL_STATUSES:
             return RefusedError(message)

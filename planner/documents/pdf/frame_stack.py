@@ -10,13 +10,11 @@ The calls that it makes then share the rest of that block.
 """
 
 from collections.abc import Callable
-from typing import TypeVar
 
-Result = TypeVar("Result")
 FRAME_SLOTS = 2**16  # makes a frame of just over 512 KiB, which leaves half of its block free
 
 
-def call_with_reserved_stack(work: Callable[[], Result]) -> Result:
+def call_with_reserved_stack[Result](work: Callable[[], Result]) -> Result:
     """Call ``work`` with memory set aside for its call frames, and return its result."""
 
     def large_frame() -> Result:

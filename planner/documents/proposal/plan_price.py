@@ -78,7 +78,7 @@ def price_plan(plan: Plan, price_list: Mapping[str, float | str]) -> PlanPrice:
 def _cents(name: str, amount: float | str) -> int:
     try:
         cents = round(Decimal(str(amount)) * 100)
-    except (ArithmeticError, ValueError):
+    except ArithmeticError, ValueError:
         cents = -1
     if not 0 <= cents <= MAX_CENTS:
         message = f"“{amount}” is not a valid price. Enter a number such as 14000 or 14000.50"

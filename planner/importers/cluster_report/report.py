@@ -247,7 +247,7 @@ def _parse_json(data: bytes) -> dict[str, Any]:
     encoding = "utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"
     try:
         content = json.loads(data.decode(encoding), parse_constant=lambda _: None)
-    except (UnicodeDecodeError, RecursionError):
+    except UnicodeDecodeError, RecursionError:
         raise NotAClusterReportError(OTHER_FILE) from None
     except json.JSONDecodeError as error:
         if not looks_like_report(data):

@@ -8,6 +8,7 @@ the comparison, and ``undo_spreading`` removes that difference afterward.
 import json
 from collections import Counter
 from collections.abc import Iterable, Mapping
+from typing import Any
 
 from planner.core.vms import additional_volumes
 from planner.importers.cluster_report.reading import Part

@@ -62,7 +62,7 @@ class SheetUse:
     memory_gib: float = 0
     disk_gib: float = 0
     shared_names: list[str] = field(default_factory=list)
-    differences: dict["SheetUse", list[str]] = field(default_factory=dict)
+    differences: dict[SheetUse, list[str]] = field(default_factory=dict)
 
     @property
     def role(self) -> SheetRole:

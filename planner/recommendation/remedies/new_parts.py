@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 from dataclasses import replace
-from typing import Any, TypeVar
+from typing import Any
 
 from planner.core.added_parts import is_uncertified
 from planner.core.baseline import devices
@@ -16,11 +16,9 @@ from planner.schema.nodes import UPGRADE_ROOM
 
 LOOK_UP = "Check the new model in the Windows Server Catalog before you order it."
 NO_SLOT = "There is no free slot"
-Device = TypeVar("Device", Node, StorageArray)
-Part = TypeVar("Part", Node, Nic, Hba, StorageArray)
 
 
-def to_buy(part: Part, *, same_model: bool = True) -> Part:
+def to_buy[Part: (Node, Nic, Hba, StorageArray)](part: Part, *, same_model: bool = True) -> Part:
     """Return a new part like this one. Only a named model passes on its certification."""
     fields_to_clear = ["serial", "wwpn", "wwnn", *UPGRADE_ROOM]
     if is_uncertified(part) or not same_model:
@@ -34,7 +32,7 @@ def to_buy(part: Part, *, same_model: bool = True) -> Part:
     return as_new(replace(part, **values))
 
 
-def replacement_for(plan: Plan, device: Device) -> Device:
+def replacement_for[Device: (Node, StorageArray)](plan: Plan, device: Device) -> Device:
     """Return a device of a model yet to be chosen, which takes over the name of this one."""
     return replace(to_buy(device, same_model=False), replacement=plan.is_change or None)
 

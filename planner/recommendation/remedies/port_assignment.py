@@ -36,7 +36,7 @@ class Port(NamedTuple):
     model: str
 
     @classmethod
-    def from_nic(cls, nic: Nic) -> "Port":
+    def from_nic(cls, nic: Nic) -> Port:
         return cls(
             nic.name, nic.card or nic.name, nic.speed_gbps or 0, nic.rdma or "none", nic.model or ""
         )

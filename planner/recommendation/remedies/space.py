@@ -208,7 +208,7 @@ def use_best_resiliency(declined: Collection[str], plan: Plan) -> Outcome | None
 
 
 def _new_drives(before: Plan, after: Plan) -> int:
-    nodes = map(upgraded_server, before.nodes, after.nodes)
+    nodes = map(upgraded_server, before.nodes, after.nodes, strict=False)
     return sum(row.count or 0 for node in nodes for row in node.drives if row.owned is False)
 
 

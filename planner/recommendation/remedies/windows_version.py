@@ -92,7 +92,7 @@ def _change(title: str, before: Plan, after: Plan) -> RecommendedChange:
     ]
     if teams := [team.name for team in after.teams if team not in before.teams]:
         actions.append(f"Use SET for {join_names(teams)}, without port channels on the switches.")
-        if any(map(new_cards, before.nodes, after.nodes)):
+        if any(map(new_cards, before.nodes, after.nodes, strict=False)):
             actions.append("SET needs identical cards, so replace those that do not match.")
     alternatives = []
     if can_live_migrate(after) and not can_live_migrate(before):

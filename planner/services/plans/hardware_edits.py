@@ -82,7 +82,7 @@ class HardwareEdit:
             raise ValidationError(errors)
         return cleaned
 
-    def _clean_value(self, field: "models.Field[Any, Any]", value: Any) -> Any:
+    def _clean_value(self, field: models.Field[Any, Any], value: Any) -> Any:
         column = field.attname
         current = self._current(column)
         if value in field.empty_values:
@@ -157,7 +157,7 @@ def _field_names(column: str) -> Names:
     return (prefix, name) if prefix in NESTED_PARTS else (column,)
 
 
-def _clean_for_column(field: "models.Field[Any, Any]", value: Any) -> Any:
+def _clean_for_column(field: models.Field[Any, Any], value: Any) -> Any:
     """Convert and validate a value as Django does, with the same limits on every database."""
     is_integer_column = isinstance(field, models.IntegerField)
     if isinstance(value, str):

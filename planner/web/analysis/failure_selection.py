@@ -51,7 +51,7 @@ class Selection:
             query["how"] = self.how
         return query.urlencode(safe=":/")
 
-    def toggle_component(self, part: Component) -> "Selection":
+    def toggle_component(self, part: Component) -> Selection:
         """Return a copy of the selection with the component added, or removed if present."""
         others = tuple(component for component in self.parts if component != part)
         return Selection(others if part in self.parts else (*others, part), self.how)

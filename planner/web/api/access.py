@@ -65,7 +65,7 @@ def find_plan(
     """
     try:
         return authorize(user_of(request), code, action, for_team=for_team)
-    except (PlanRow.DoesNotExist, NotAllowedError):
+    except PlanRow.DoesNotExist, NotAllowedError:
         raise Http404 from None
 
 

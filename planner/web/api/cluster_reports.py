@@ -44,7 +44,7 @@ class ClusterReportState(Schema):
     counts: dict[str, int]
 
     @classmethod
-    def of(cls, report: ClusterReport) -> "ClusterReportState":
+    def of(cls, report: ClusterReport) -> ClusterReportState:
         """Build the response schema from a ``ClusterReport`` row."""
         return cls(**{name: getattr(report, name) for name in cls.model_fields})
 

@@ -30,7 +30,7 @@ class ValueChange(Schema):
     places: list[str]
 
     @classmethod
-    def of(cls, value: ChangedValue) -> "ValueChange":
+    def of(cls, value: ChangedValue) -> ValueChange:
         """Build the response schema from a ``ChangedValue``, worded as on the web pages."""
         return cls(
             label=value.label, before=value.before, after=value.after, places=list(value.places)

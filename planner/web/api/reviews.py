@@ -34,7 +34,7 @@ class Review(Schema):
     answered_at: datetime.datetime | None
 
     @classmethod
-    def of(cls, row: models.Review) -> "Review":
+    def of(cls, row: models.Review) -> Review:
         """Build the response schema from a ``Review`` row."""
         copied_fields = cls.model_fields.keys() - {"reviewer", "revision"}
         return cls(

@@ -1,7 +1,6 @@
 """Selects, downloads or removes an uploaded validation report or cluster report."""
 
 from collections.abc import Sequence
-from typing import TypeVar
 from uuid import UUID
 
 from django.contrib import messages
@@ -14,10 +13,10 @@ from planner.services import validation
 from planner.web.http import PageRequest, file_headers
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 
-Report = TypeVar("Report", ValidationFile, ClusterReport)
 
-
-def select_report(newest_first: Sequence[Report], code: UUID | None) -> Report | None:
+def select_report[Report: (ValidationFile, ClusterReport)](
+    newest_first: Sequence[Report], code: UUID | None
+) -> Report | None:
     """Return the report with this code, or raise 404. Without a code, return the newest, if any."""
     if code is None:
         return newest_first[0] if newest_first else None

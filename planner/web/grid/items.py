@@ -2,7 +2,6 @@
 
 from collections.abc import Callable
 from functools import partial
-from typing import TypeVar
 from uuid import UUID
 
 from django.contrib import messages
@@ -24,8 +23,6 @@ from planner.web.grid.sections import PlanSection
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_version
-
-T = TypeVar("T")
 
 
 @plan_page
@@ -105,7 +102,7 @@ def save_from_button(
     return try_saving(request, opened, partial(save, plan=plan, summary=summary))
 
 
-def try_saving(request: PageRequest, opened: OpenedPlan, save: Callable[..., T]) -> T | None:
+def try_saving[T](request: PageRequest, opened: OpenedPlan, save: Callable[..., T]) -> T | None:
     """Call ``save`` with the row, the posted version and the user, or report a conflict."""
     version = read_version(request, opened.row)
     try:

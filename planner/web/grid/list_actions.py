@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
-from typing import Any, TypeVar, get_args
+from typing import Any, get_args
 
 from planner.analysis.network_layout.proposed_addresses import with_addresses
 from planner.analysis.several_clusters import reserved_names
@@ -21,8 +21,6 @@ from planner.core.structure import field_annotations, part_of
 from planner.schema import DynamicMemory, Hba, Interface, Nic, Node
 from planner.schema.field_info import fields_with
 from planner.web.grid.list_spec import ListSpec
-
-Port = TypeVar("Port", Nic, Hba)
 
 
 def with_copies(
@@ -196,7 +194,7 @@ def _interface_key(interface: Interface) -> tuple[str, str]:
     return interface.network.casefold(), interface.via.casefold()
 
 
-def _keep_unique_values(port: Port, before: Port | None) -> Port:
+def _keep_unique_values[Port: (Nic, Hba)](port: Port, before: Port | None) -> Port:
     """Return ``port`` with the unique values, such as the switch port, taken from ``before``.
 
     If ``before`` is None, those values are cleared.

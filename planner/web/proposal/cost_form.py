@@ -213,7 +213,7 @@ class CostForm(forms.Form):
         return [self[name] for name in ASSUMPTIONS]
 
     @property
-    def prices(self) -> Iterator["ShownPrice"]:
+    def prices(self) -> Iterator[ShownPrice]:
         """Yield the form fields and the status of each price, missing prices first."""
         for key in self.items:
             state, is_open = self._price_status(key)

@@ -6,7 +6,6 @@ The price table treats a server with another card as another item. These sentenc
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from typing import TypeVar
 
 from planner.core.formatting import (
     TIMES,
@@ -29,7 +28,6 @@ from planner.offers.schema import Piece
 from planner.schema import Hba, Nic, Node, StorageArray
 from planner.web.wizard.origins import KEPT, NEW, origin_of
 
-Part = TypeVar("Part", bound=Node | StorageArray)
 PartCounts = Counter[str]  # the number of parts with each description
 
 
@@ -84,7 +82,7 @@ def _license_counts(plan: Plan) -> Counter[Piece]:
     return counts
 
 
-def _match(
+def _match[Part: Node | StorageArray](
     old_plan: Plan, before: Sequence[Part], new_plan: Plan, after: Sequence[Part]
 ) -> tuple[list[tuple[Part, Part]], list[Part], list[Part]]:
     """Return the kept (old, new) pairs, the added parts and the removed parts.
@@ -114,7 +112,7 @@ def _with_details(text: str, details: str) -> str:
     return f"{text} ({details})" if details else text
 
 
-def _arrival_verb(plan: Plan, part: Part) -> str:
+def _arrival_verb[Part: Node | StorageArray](plan: Plan, part: Part) -> str:
     return "Keep" if plan.is_change and origin_of(plan, part) == KEPT else "Add"
 
 

@@ -25,7 +25,7 @@ SUGGEST_PREFIX = "suggest_"
 class StepField(forms.BoundField):
     """A bound field that knows about its suggested value and its "Another number" field."""
 
-    form: "StepForm"
+    form: StepForm
 
     @property
     def selected(self) -> str:

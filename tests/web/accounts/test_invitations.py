@@ -25,7 +25,7 @@ def test_invitation_page_does_not_reveal_whether_account_exists(team, alice, mal
     emails = (CAROL, mallory.email)
     tokens = [teams.invite(team=team, email=each, role="viewer", by=alice) for each in emails]
 
-    unknown, known = map(page_of, tokens, emails)
+    unknown, known = map(page_of, tokens, emails, strict=False)
 
     assert re.sub(r"\d\d:\d\d", "", unknown) == re.sub(r"\d\d:\d\d", "", known)
 

@@ -66,7 +66,7 @@ class Route:
             return "$nodes = <nodes listed for the wave>"
         return f"$nodes = {literal(self.new_nodes, 'new nodes')}"
 
-    def reversed(self, old: Plan) -> "Route":
+    def reversed(self, old: Plan) -> Route:
         """Return the way back to the ``old`` cluster."""
         return replace(self, old=self.new, new=old, is_rollback=True)
 

@@ -2,13 +2,9 @@
 
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from difflib import SequenceMatcher
-from typing import TypeVar
-
-Owner = TypeVar("Owner")
-Item = TypeVar("Item")
 
 
-def align(
+def align[Owner, Item](
     sequences: Mapping[Owner, Sequence[Item]], key: Callable[[Item], Hashable]
 ) -> list[dict[Owner, Item]]:
     """Return rows of items with equal keys. Each owner's items stay in their order."""
