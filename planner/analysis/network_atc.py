@@ -54,9 +54,13 @@ def uses_network_atc(plan: Plan) -> bool:
 
 
 def typical_node(plan: Plan) -> Node | None:
-    """Return the first node with the most common NIC configuration, or None without nodes."""
-    counts = Counter(map(_nic_configuration, plan.nodes))
-    return max(plan.nodes, key=lambda node: counts[_nic_configuration(node)], default=None)
+    """Return the first node with the most common NIC configuration, or None without nodes.
+
+    The nodes' names decide a tie, so that their order does not.
+    """
+    counts = Counter(map(_nic_configuration, sorted(plan.nodes, key=lambda node: node.name)))
+    most_common = max(counts, key=counts.__getitem__, default=None)
+    return next((node for node in plan.nodes if _nic_configuration(node) == most_common), None)
 
 
 def _nic_configuration(node: Node) -> Hashable:

@@ -126,10 +126,11 @@ def unlike_nics(plan: Plan) -> Iterator[Problem | Unknown]:
     The NIC team rules report an open question if a NIC model is not set.
     """
     typical = typical_node(plan)
-    typical_nics = typical.nics if typical else ()
+    typical_first = sorted(plan.nodes, key=lambda node: node is not typical)
+    nics = [nic for node in typical_first for nic in node.nics]
     for intent in intents(plan):
-        typical_types = _nic_types(nic for nic in typical_nics if nic.name in intent.nics)
-        expected_type = typical_types[0] if typical_types else ""
+        known_types = _nic_types(nic for nic in nics if nic.name in intent.nics)
+        expected_type = known_types[0] if known_types else ""
         for node in plan.nodes:
             if message := _describe_mismatch(node, intent, expected_type):
                 yield Problem(path("nodes", node.name), message)
