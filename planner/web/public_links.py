@@ -67,7 +67,7 @@ def extend_any_link(request: PageRequest, link: ShareLink | QuestionLink) -> Non
     if until:
         message = f"The link “{link}” was extended until {date_text(until)}."
         if link.is_suspended:
-            message += " It stays suspended until somebody takes ownership of it."
+            message += " It stays suspended until someone takes ownership of it."
         messages.success(request, message)
     else:
         messages.error(

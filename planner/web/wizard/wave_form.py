@@ -30,7 +30,7 @@ MAX_WAVES_PER_SELECT = 12
 MAX_SELECTS = 25
 DID_THEY_MOVE = (
     "That wave is done, so its VMs count as migrated, and their sources will be deleted. Confirm "
-    "the move, or select an open wave."
+    "this, or select an open wave."
 )
 TARGET_IS_GONE = "That wave has started or no longer exists. Select another one."
 
