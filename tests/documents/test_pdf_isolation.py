@@ -39,7 +39,10 @@ SYSTEM = [
     *(
         "/proc/meminfo",
         "/proc/cpuinfo",
+        "/proc/mounts",
         "/proc/self/cgroup",
+        "/proc/self/fd",
+        "/proc/self/status",
         "/sys/fs/cgroup",
         "/proc/sys/vm/overcommit_memory",
     ),
@@ -212,7 +215,7 @@ def _can_trace():
 
 
 CALL = re.compile(r"^\d+ +(\w+)\((.*?)(?:\) += (-?\d+|\?).*| <unfinished \.\.\.>)$")
-OPENED = re.compile(r"(?:AT_FDCWD|\d+)<([^>]*)>, \"([^\"]*)\"")
+OPENED = re.compile(r"(?:(?:AT_FDCWD|\d+)<([^>]*)>, )?\"([^\"]*)\"")
 
 
 @pytest.fixture(scope="module")
@@ -274,7 +277,7 @@ def test_pdf_process_reads_and_writes_only_allowed_paths(traced, folder):
     reads, writes = set(), set()
     for name, arguments in traced:
         if name.startswith(("open", "creat")):
-            home, path = OPENED.match(arguments).groups()
+            home, path = OPENED.match(arguments).groups("")
             for_writing = re.search(r"O_(WRONLY|RDWR|CREAT)", arguments) or name == "creat"
             (writes if for_writing else reads).add(str(Path(home) / path))
 

@@ -26,6 +26,7 @@ ADDED_LATER = {
     ("ClientReply", "purchase_order"),
     ("Export", "typed_fault"),
     ("Release", "sent_at"),
+    ("ShareLink", "suspended_at"),
     ("TeamBranding", "paper"),
     *(("VmImport", each) for each in ("files", "sizes", "origin", "file_names")),
     *(("VmImportJob", each) for each in ("columns", "origin", "roles", "file_names")),

@@ -194,7 +194,7 @@ def test_finished_wave_says_so_and_keeps_its_vms(web, row):
     assert page.texts("//b[*[contains(@class, 'is-done')]]") == ["Wave 1: pilot Done"]
     assert "vm:Wiki" not in entered(page)
     assert "has started" in move(leaving, {"Wiki": SECOND}).summary[0]
-    assert "has started" in press(move(joining, {"Mail": PILOT}), UPDATE).summary[0]
+    assert "That wave is done" in press(move(joining, {"Mail": PILOT}), UPDATE).summary[0]
     assert waves_of(stored(row)) == WAVES
 
 
