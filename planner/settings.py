@@ -19,6 +19,7 @@ from planner.env import (
     env_provider,
     env_public_url,
     env_secret,
+    env_sender,
     env_teams,
     env_text,
     refuse_server_on_windows,
@@ -145,7 +146,7 @@ if MAIL_LEAVES:
             "timeout": 15,
         },
     }
-DEFAULT_FROM_EMAIL = env_text(
+DEFAULT_FROM_EMAIL = env_sender(
     "MAIL_FROM", f"Clusterwright <clusterwright@{_public_host or 'localhost'}>"
 )
 
