@@ -131,7 +131,7 @@ _mail = env_mail("EMAIL_URL")
 MAIL_LEAVES = bool(_mail.host)
 MAIL_IS_DROPPED = bool(PUBLIC_URL) and not MAIL_LEAVES
 MAILERS: dict[str, dict[str, object]] = {
-    "default": {"BACKEND": "django.core.mail.backends.console.EmailBackend"}
+    "default": {"BACKEND": "planner.services.mail.PrintingBackend"}
 }
 if MAIL_LEAVES:
     MAILERS["default"] = {
