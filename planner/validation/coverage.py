@@ -1,6 +1,6 @@
 """Decides whether the uploaded Test-Cluster reports show that a cluster has passed validation."""
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
 from planner.core.plan import Plan
@@ -8,7 +8,7 @@ from planner.validation.comparison import REPORTED_SEVERITY
 from planner.validation.forecast.catalogue import find_test, tests_of
 from planner.validation.forecast.engine import why_skipped
 from planner.validation.report import ReportedOutcome, ValidationReport
-from planner.validation.report_mismatches import is_for_other_nodes, name_key, report_mismatches
+from planner.validation.report_mismatches import name_key, report_mismatches
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -25,10 +25,7 @@ class Coverage:
 
 
 def coverage(
-    plan: Plan,
-    oldest_first: Iterable[ValidationReport],
-    omitted: Collection[str],
-    is_too_early: Callable[[ValidationReport], bool],
+    plan: Plan, oldest_first: Iterable[ValidationReport], omitted: Collection[str]
 ) -> Coverage:
     """Combine a plan's reports. ``omitted`` are the categories that its steps leave out."""
     matches_plan = False
@@ -36,9 +33,7 @@ def coverage(
     failed: dict[str, str] = {}
     failed_on: dict[str, set[str]] = {}
     for report in oldest_first:
-        if is_for_other_nodes(plan, report):
-            continue
-        is_matching = not (report_mismatches(plan, report) or is_too_early(report))
+        is_matching = not report_mismatches(plan, report)
         matches_plan |= is_matching
         nodes = set(map(name_key, report.machines))
         for result in report.results:

@@ -238,8 +238,19 @@ def test_report_from_before_a_change_does_not_validate_it(web, team, alice):
 
     store_report(option, alice, report)
     assert state_of(web, option, "Validation") == "done"
-    option.step_records.all().delete()
+
+
+def test_report_that_was_uploaded_before_the_work_counts_only_once_that_is_done(team, alice):
+    upgrade = with_value(start_change(small_cluster()), "nodes/*/memory_gib", 512)
+    option = job_at("ordered", team, alice, upgrade)
+
+    upload_report(option, alice)
+    assert current_status(option).stage == "ordered"
+    complete_steps(option, alice, slice(1))
     assert not coverage_of(reloaded(option)).has_passed
+
+    complete_steps(option, alice)  # They may all be recorded afterward.
+    assert coverage_of(reloaded(option)).has_passed
 
 
 def test_failure_is_cleared_only_on_all_of_the_nodes_that_had_it(built, alice):
