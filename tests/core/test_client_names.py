@@ -106,6 +106,7 @@ def test_short_or_generic_client_names_do_not_match_ordinary_words_or_numbers(cl
     ("client", "model", "expected"),
     [
         ("Zebrafish Logistics", "PowerEdge R760 (Zebrafish spare)", "PowerEdge R760 (NEW spare)"),
+        ("Contoso", "Appliance SRVCONTOSOBK", "Appliance SRVNEWBK"),
         ("Think Media", "ThinkSystem SR650", "ThinkSystem SR650"),
         ("Unity Health", "Dell Unity XT 380", "Dell Unity XT 380"),
         ("Dell Financial", "Dell PowerEdge R760", "Dell PowerEdge R760"),
