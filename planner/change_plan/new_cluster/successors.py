@@ -13,12 +13,9 @@ def vm_successors(old: Plan, new: Plan) -> dict[str, str]:
         new_rows[rename.old.casefold()] = new_rows[rename.new.casefold()]
     successors = {name: name for name in vm_instances(old) if name in vm_instances(new)}
     for row in old.vms:
-        new_row = new_rows.get(row.name.casefold())
-        if new_row is None and (row.former_name or "").casefold() not in old_rows:
-            new_row = new_rows.get((row.former_name or "").casefold())  # A rename was undone.
-        if new_row:
+        if new_row := new_rows.get(row.name.casefold()):
             successors.update(zip(instance_names(row), instance_names(new_row), strict=False))
-    gone = (row for row in old.vms if row.name.casefold() not in new_rows)
+    gone = [row for row in old.vms if row.name.casefold() not in new_rows]
     renamed_again = {row.former_name.casefold(): row for row in gone if row.former_name}
     for row in new.vms:
         former_name = (row.former_name or "").casefold()
@@ -26,4 +23,11 @@ def vm_successors(old: Plan, new: Plan) -> dict[str, str]:
         if original and row.name.casefold() not in old_rows:
             remaining = [name for name in instance_names(original) if name not in successors]
             successors.update(zip(remaining, instance_names(row), strict=False))
+    claimed = set(successors.values())
+    for row in gone:  # A rename or a split may have been undone.
+        if former_row := new_rows.get((row.former_name or "").casefold()):
+            remaining = [name for name in instance_names(row) if name not in successors]
+            free = [name for name in instance_names(former_row) if name not in claimed]
+            successors.update(zip(remaining, free, strict=False))
+            claimed.update(free[: len(remaining)])
     return successors

@@ -18,6 +18,7 @@ from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.redaction import client_pattern, redact_team
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project, is_outdated
+from planner.services.plans.undo import restore_revision, undo_save
 from tests.change_plan.replacements import offline_move
 from tests.second_week.projects import replacement
 from tests.support.jobs import main_text, open_page
@@ -249,8 +250,7 @@ def option(team, alice):
 
 def test_second_rename_of_migrated_vms_adds_no_row(web, option):
     edit_sizes(web, option, {"DB: name": "SQL"})
-    for name in waves(option):
-        record_wave(web, option, name)
+    record_all(web, option)
 
     edit_sizes(web, option, {"SQL: name": "Data", "SQL: vCPUs": "4"})
 
@@ -262,8 +262,7 @@ def test_second_rename_of_migrated_vms_adds_no_row(web, option):
 
 
 def test_today_keeps_the_vms_that_an_option_has_moved(web, option, alice):
-    for name in waves(option):
-        record_wave(web, option, name)
+    record_all(web, option)
 
     save(today_of(option), alice, lambda plan: replace(plan, vms=plan.vms[:1]))
 
@@ -300,8 +299,7 @@ def test_vms_that_are_off_for_their_cutover_stay_in_a_started_migration(web, row
 
 
 def test_old_cluster_is_not_retired_while_the_option_lacks_a_vm_of_today(web, option, alice):
-    for name in waves(option):
-        record_wave(web, option, name)
+    record_all(web, option)
     today = today_of(option)
     added = replace(today.document.vms[0], name="Payroll", count=1)
     save(today, alice, lambda plan: replace(plan, vms=(*plan.vms, added)), all_options=False)
@@ -311,3 +309,56 @@ def test_old_cluster_is_not_retired_while_the_option_lacks_a_vm_of_today(web, op
 
     assert step.number not in refused.done
     assert "1 VM that only Today" in refused.messages(messages.WARNING)
+
+
+def counts(row):
+    return {vm.name: vm.count for vm in reloaded(row).document.vms}
+
+
+def record_all(web, row):
+    for name in waves(row):
+        record_wave(web, row, name)
+
+
+def undo_last(row, user):
+    row = reloaded(row)
+    undo_save(row=row, number=row.version, by=user)
+
+
+def test_row_that_is_renamed_and_resized_in_today_stays_one_row(web, option):
+    record_all(web, option)
+
+    edit_sizes(web, today_of(option), {"DB: name": "SQL", "DB: vCPUs": "4"})
+
+    assert counts(today_of(option)) == counts(option) == {"Web": 6, "SQL": 2}
+    assert len(migrated(option)) == 8
+
+
+def test_restore_across_two_renames_adds_no_vm(web, team, alice):
+    row = with_sizes(team, alice, "Big: 3 x 4/16/400; Old: 1 x 2/8/100")
+    record_wave(web, row, "pilot")
+    edit_sizes(web, row, {"Old: name": "Second"})
+    edit_sizes(web, row, {"Second: name": "Third"})
+
+    restore_revision(row=reloaded(row), number=1, version=reloaded(row).version, by=alice)
+
+    assert (counts(row), migrated(row)) == ({"Big": 3, "Old": 1}, {"Old"})
+
+
+def test_undoing_a_split_of_migrated_vms_adds_none(web, option, alice):
+    record_all(web, option)
+    edit_sizes(web, option, {"Web: quantity": "4"}, {"name": "Shop", "count": "2", "origin": "Web"})
+
+    undo_last(option, alice)
+
+    assert counts(option) == {"Web": 6, "DB": 2}
+
+
+def test_undo_in_today_drops_no_migrated_vm(web, option, alice):
+    edit_sizes(web, today_of(option), {}, {"name": "Payroll", "count": "1"})
+    record_all(web, option)
+
+    undo_last(today_of(option), alice)
+
+    assert counts(today_of(option)) == counts(option) == {"Web": 6, "DB": 2, "Payroll": 1}
+    assert "Payroll" in migrated(option)
