@@ -16,6 +16,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from cryptography.x509.oid import NameOID
 from django.test import Client
 
+from planner import __version__
 from planner.models import WebhookDelivery
 from planner.services import jobs, webhooks
 from planner.services.plans.saving import create_plan
@@ -36,6 +37,7 @@ def program(settings):
         def do_POST(self):
             body = self.rfile.read(int(self.headers["Content-Length"]))
             got.append((self.path, body, self.headers[webhooks.SIGNATURE]))
+            Handler.agent = self.headers["User-Agent"]
             self.send_response(self.answer)
             self.send_header("Location", "/elsewhere")
             self.end_headers()
@@ -169,3 +171,14 @@ def test_webhook_beyond_team_limit_is_refused(program, team, alice, sign_in):
 
     assert "A team can have up to 10 webhooks." in page.text
     assert team.webhooks.count() == webhooks.MAX_WEBHOOKS
+
+
+def test_request_names_the_product_and_encodes_its_path(program, team, alice):
+    url, handler, got = program
+    webhooks.create_webhook(team=team, url=f"{url}/größe?a=%20", by=alice)
+
+    create_plan(team=team, plan=a_plan(), by=alice)
+
+    assert deliver().state == "done"
+    assert got[0][0] == "/plans/gr%C3%B6%C3%9Fe?a=%20"
+    assert handler.agent == f"Clusterwright/{__version__}"
