@@ -31,6 +31,7 @@ class Store(BaseHTTPRequestHandler):
     objects: dict[str, bytes]
     away = False
     unanswered: list[str] | None = None
+    breaks_off = ""
 
     def answer(self, status, body=b"", **headers):
         if self.away:
@@ -39,7 +40,12 @@ class Store(BaseHTTPRequestHandler):
         for name, value in {"Content-Length": len(body), **headers}.items():
             self.send_header(name.replace("_", "-"), str(value))
         self.end_headers()
-        if self.command != "HEAD":
+        if self.command == "GET" and self.breaks_off:
+            self.wfile.write(body[:2])
+            if self.breaks_off == "stalls":
+                self.rfile.read(1)  # until the client gives up
+            self.close_connection = True
+        elif self.command != "HEAD":
             self.wfile.write(body)
 
     def do_PUT(self):
@@ -199,3 +205,19 @@ def test_requests_fail_fast_after_bucket_times_out(store, monkeypatch):
             documents.exists("plan.pdf")
 
     assert 1 <= len(unanswered) <= 2
+
+
+@pytest.mark.parametrize(("fault", "pauses"), [("closes", False), ("stalls", True)])
+def test_download_that_breaks_off_counts_as_an_outage(store, monkeypatch, fault, pauses):
+    port, objects = store
+    objects["/plans/plan.pdf"] = b"%PDF-1.7"
+    impatient = bucket_storage.FOR_READING.merge(Config(read_timeout=0.2))
+    monkeypatch.setattr(bucket_storage, "FOR_READING", impatient)
+    monkeypatch.setattr(Store, "breaks_off", fault)
+    monkeypatch.setenv("DOCUMENTS_S3", f"http://a%2Fkey:secret@127.0.0.1:{port}/plans")
+    documents = Bucket(**env_bucket("DOCUMENTS_S3"))
+
+    with pytest.raises(StorageUnavailableError):
+        documents.open("plan.pdf")
+
+    assert bool(documents.ask_again_at) is pauses
