@@ -9,9 +9,11 @@ from itertools import accumulate, combinations, groupby, takewhile
 from typing import Literal, NamedTuple
 
 from planner.core.grouping import by_key
+from planner.core.money import CURRENCY
+from planner.importers.quote_headers import TAX
 from planner.importers.quotes import Columns, Quote, QuoteRow
 
-Kind = Literal["total", "bundle", "hidden", "price-unit"]
+Kind = Literal["total", "bundle", "hidden", "remark", "price-unit", "discount"]
 MAX_SEPARATE_DOUBTS = 8  # With more before one total, those of a kind stand or fall together.
 
 
@@ -19,8 +21,9 @@ class Doubt(NamedTuple):
     """A question about ``rows``, which the user answers with yes or no.
 
     It is whether they are a total of ``total_cents``, whether they are components of the
-    ``bundle``, whether they count although they are hidden, or whether their prices are for several
-    ``pieces``. If a total ``is_likely``, only the quote's other totals can overrule that.
+    ``bundle``, whether they count although they are hidden or have a remark, whether their prices
+    are for several ``pieces``, or whether a discount reduces the items above it. If a total
+    ``is_likely``, only the quote's other totals can overrule that.
     """
 
     kind: Kind
@@ -47,6 +50,8 @@ def read_rows(
     doubts = _find_totals(rows)
     doubts += _find_bundles(rows, _indexes(doubts))
     doubts += _find_hidden(rows, _indexes(doubts))
+    doubted = _indexes(doubts)
+    doubts += (Doubt("remark", [row]) for row in rows if row.remark and row.index not in doubted)
     proven = _prove(rows, doubts)
     while doubts:
         doubts.sort(key=lambda doubt: doubt.rows[0].index)
@@ -55,13 +60,61 @@ def read_rows(
         if doubt.key not in proven and not doubt.is_likely:
             questions.append(doubt)
             if doubt.key in answers:
-                is_left_out = answers[doubt.key] != (doubt.kind == "hidden")
+                is_left_out = answers[doubt.key] != (doubt.kind in ("hidden", "remark"))
             if doubt.kind == "bundle" and not is_left_out:
                 doubts += _find_hidden(doubt.rows, ())
         if is_left_out:
             _leave_out(doubt)
     _mark_sections(rows)
+    for position, row in enumerate(rows):
+        if not (row.quantity or row.is_hidden) and (
+            items := _discounted_items(rows[:position], row)
+        ):
+            questions.append(Doubt("discount", [row]))
+            if answers.get(questions[-1].key):
+                _spread(row, items)
     return rows, questions
+
+
+def _discounted_items(above: Sequence[QuoteRow], discount: QuoteRow) -> list[QuoteRow]:
+    """Return the items that a row would reduce: its section's, unless a subtotal covers all."""
+    items = [row for row in above if row.is_item]
+    if discount.cents >= 0 or discount.is_total or not items:
+        return []
+    if not (above[-1].is_total and above[-1].cents == sum(row.cents for row in items)):
+        items = [row for row in items if row.section == items[-1].section]
+    return items if sum(row.cents for row in items) > -discount.cents else []
+
+
+def _spread(discount: QuoteRow, items: Sequence[QuoteRow]) -> None:
+    """Deduct a discount in proportion to the items' amounts, so that no cent is lost."""
+    total = sum(row.cents for row in items)
+    gross = deducted = 0
+    for row in items:
+        gross += row.cents
+        share = round(discount.cents * gross / total) - deducted
+        row.cents += share
+        deducted += share
+
+
+def unexplained_total(rows: Sequence[QuoteRow], subtotal: QuoteRow) -> QuoteRow | None:
+    """Return the first total after ``subtotal`` that the charges and taxes do not lead to.
+
+    A discount explains nothing until it has been deducted from the items.
+    """
+    sums = [subtotal.cents]
+    for row in rows:
+        if row.index <= subtotal.index or row.quantity or row.is_hidden:
+            continue
+        if not row.is_total:
+            sums.append(sums[-1] + max(row.cents, 0))
+        elif row.cents * 3 > subtotal.cents and row.cents not in sums:  # A tax is smaller.
+            is_with_tax = row.cents > subtotal.cents and TAX.search(row.name)
+            if not (is_with_tax or CURRENCY.search(row.name)):
+                return row
+        elif row.cents not in sums:
+            sums.append(sums[-1] + row.cents)
+    return None
 
 
 def _priced_rows(

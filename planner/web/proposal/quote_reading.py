@@ -11,7 +11,7 @@ from planner.core.formatting import and_list, join_names, number
 from planner.importers.quote_columns import find_columns
 from planner.importers.quote_currency import QuoteCurrency, find_currency
 from planner.importers.quote_discounts import unused_columns
-from planner.importers.quote_sums import Doubt, read_rows
+from planner.importers.quote_sums import Doubt, read_rows, unexplained_total
 from planner.importers.quotes import Columns, Quote, QuoteRow
 
 COLUMN_LABELS = {
@@ -121,11 +121,15 @@ class QuoteReadingForm(forms.Form):
 
     @property
     def own_total(self) -> QuoteRow | None:
-        """Return the quote's total that is nearest to the items' sum. A tax is too small."""
+        """Return the total to check the items' sum against: the nearest, or a later one.
+
+        A tax is too small to be taken for it.
+        """
         cents = self.item_cents
         footers = (row for row in self.rows if not (row.quantity or row.is_hidden))
         totals = [row for row in footers if row.cents * 3 > cents]
-        return min(totals, key=lambda row: abs(row.cents - cents), default=None)
+        nearest = min(totals, key=lambda row: abs(row.cents - cents), default=None)
+        return nearest and (unexplained_total(self.rows, nearest) or nearest)
 
 
 def _currency_hints(named: QuoteCurrency) -> Iterator[str]:
@@ -148,6 +152,12 @@ def _question_about(doubt: Doubt) -> tuple[str, str, str]:
             "Its label or amount looks like a total. If it is not one, it counts as an item.",
             f"Is {first} a total?",
         )
+    if doubt.kind == "discount":
+        reason = "If it does not, the costs stay as they are before this discount."
+        return first, reason, f"Does {first} reduce the items above it, in proportion?"
+    if doubt.kind == "remark":
+        reason = f"It has “{doubt.rows[0].remark[:MAX_QUOTED_CHARACTERS]}” instead of a line total."
+        return first, reason, f"Do you pay the price of {first} in addition to the other rows?"
     if doubt.kind == "hidden":
         reason = "The quote has no total that shows what the sender meant."
         rows = f"Is the hidden row {names}" if is_one else f"Are the hidden rows {names}"

@@ -358,3 +358,56 @@ def test_prices_saves_a_proposal_that_already_has_too_many_lines(job):
     url = reverse("plan-proposal", args=[job.row.code])
 
     assert job.web.post(url, form_data(job.web.get(url))).status_code == 302
+
+
+SERVERS = f"{HEAD}Rack server|3|9000|27000\n"
+DISCOUNT = "Deal registration discount 20%|||-5400\n"
+
+
+@pytest.mark.parametrize("subtotal", ["Subtotal|||27000\n", ""])
+def test_discount_is_spread_after_a_yes(job, subtotal):
+    review = job.for_server(f"{SERVERS}{subtotal}{DISCOUNT}Total|||21600")
+    (question,) = review.questions
+    assert "matches" not in review.lede
+
+    assert review.answer({question: "no"}).costs == [900_000]
+    assert "matches" not in review.lede
+
+    assert review.answer({question: "yes"}).costs == [720_000]
+    assert "matches its “Total”" in review.lede
+
+
+def test_discount_is_spread_to_the_cent_over_its_own_section(job):
+    quote = f"{HEAD}Shelf|1|500|500\nSubtotal|||500\nA|1|100|100\nB|1|100|100\nC|1|100|100\n"
+    review = job.review(f"{quote}Subtotal|||300\nRebate|||-100\nTotal|||700")
+
+    review.answer({name: "yes" for name in review.questions if name.startswith("discount")})
+
+    assert [row.cents for row in review.form.items] == [50_000, 6_667, 6_666, 6_667]
+
+
+@pytest.mark.parametrize(
+    ("footer", "is_confirmed"),
+    [
+        ("Freight|||200\nVAT 20%|||5440\nTotal|||32640", True),
+        ("Total incl. VAT|||32400", True),
+        ("Your total|||25000", False),
+        ("Freight|||200\nTotal|||29000", False),
+    ],
+)
+def test_sum_is_confirmed_only_if_the_last_total_is_explained(job, footer, is_confirmed):
+    review = job.for_server(f"{SERVERS}Subtotal|||27000\n{footer}")
+
+    assert ("matches" in review.lede) is is_confirmed
+
+
+@pytest.mark.parametrize("word", ["Not included", "Alternative", "Included"])
+def test_row_with_a_word_for_its_line_total_gets_a_question(job, word):
+    quote = f"{HEAD}Rack server|3|7000|21000\nRails|3|100|300\nGPU upgrade|3|2000|{word}"
+    review = job.for_server(quote)
+    (question,) = review.questions
+    assert word in review.form[question].help_text
+
+    assert review.answer({question: "no"}).costs == [710_000]
+    assert review.answer({question: "yes"}).costs == [910_000]
+    assert job.for_server(f"{quote}\nTotal|||21300").questions == []
