@@ -4,6 +4,7 @@ import io
 import os
 import signal
 import tempfile
+from dataclasses import replace
 
 import pikepdf
 import pytest
@@ -44,8 +45,11 @@ def test_printer_renders_same_pdf_with_prestarted_process_and_after_that_process
     ids=["time", "memory"],
 )
 def test_exceeding_time_or_memory_limit_raises_readable_error(limits, reason):
+    # Python must be the first to need memory, because Pango crashes without giving a reason.
+    plan = replace(PLAN, notes="x" * 20_000_000)
+
     with pytest.raises(DocumentError) as error:
-        render(PLAN, INFO, limits=limits)
+        render(plan, INFO, limits=limits)
 
     assert str(error.value) == f"The PDF could not be created. {reason}"
 
