@@ -163,4 +163,4 @@ def test_migration_0038_sets_project_stage_of_plans_without_triggering_rule_chan
         ("build", "incomplete", 1, 0),
         ("proposal", "supported", 0, 1),
     ]
-    assert not PlanRow.objects.exclude(verdict_change=None).exists()
+    assert not PlanRow.objects.filter(verdict_change__isnull=False).exists()
