@@ -138,6 +138,6 @@ class _Writer:
         checksum = zlib.crc32(ascii(component.key).encode())
         link_id = f"{'narrow' if self.options.narrow else 'wide'}-{checksum:x}"
         return (
-            f'<a href="{escape(url)}" hx-get="{escape(url)}" id="{link_id}" aria-label="{name}"'
-            f"{attributes}><title>{name}</title>{body}</a>"
+            f'<a href="{escape(url)}" hx-get="{escape(url)}" id="{link_id}"{attributes}>'
+            f"<title>{name}</title>{body}</a>"
         )

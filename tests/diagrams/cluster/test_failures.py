@@ -24,7 +24,7 @@ from tests.support.builders import example
 
 
 def names_of_links(svg):
-    return [link.get("aria-label") for link in svg.iter("a")]
+    return [link.findtext("title") for link in svg.iter("a")]
 
 
 def test_restarted_vms_are_outlined_on_their_new_nodes():

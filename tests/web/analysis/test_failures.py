@@ -71,7 +71,7 @@ def selected(page):
 
 def link(page, label):
     """Return the query string that the drawing's link with the accessible name ``label`` has."""
-    tag = re.findall(rf'<a [^>]*aria-label="{label}"[^>]*>', page.text)[0]
+    tag = re.findall(rf"<a [^>]*><title>{label}</title>", page.text)[0]
     (href,) = re.findall(r' href="\?([^"]*)"', tag)
     assert f' hx-get="?{href}"' in tag
     return html.unescape(href)
