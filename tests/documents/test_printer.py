@@ -46,7 +46,7 @@ def test_printer_renders_same_pdf_with_prestarted_process_and_after_that_process
 )
 def test_exceeding_time_or_memory_limit_raises_readable_error(limits, reason):
     # Python must be the first to need memory, because Pango crashes without giving a reason.
-    plan = replace(PLAN, notes="x" * 20_000_000)
+    plan = replace(PLAN, notes="x" * 100_000_000)
 
     with pytest.raises(DocumentError) as error:
         render(plan, INFO, limits=limits)
