@@ -100,6 +100,6 @@ def test_reset_link_is_printed_only_on_a_local_installation(
     with django_capture_on_commit_callbacks(execute=True):
         Client().post(reverse("account_reset_password"), {"email": alice.email})
 
-    is_printed = reverse("account_reset_password") in capsys.readouterr().out + caplog.text
+    is_printed = reverse("account_reset_password") in capsys.readouterr().err + caplog.text
     assert is_printed == (not public_url)
     assert ("was not sent" in caplog.text) == bool(public_url)
