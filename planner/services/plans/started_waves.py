@@ -26,7 +26,12 @@ from planner.schema import StartedTurn
 from planner.services.build_records import records_of
 from planner.services.done_tasks import done_tasks, started_tasks
 from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.wave_records import recorded_vms, started_waves, with_started_vms
+from planner.services.plans.wave_records import (
+    recorded_vms,
+    started_waves,
+    with_started_vms,
+    without_guessed_renames,
+)
 
 
 class WaveProgress(NamedTuple):
@@ -65,6 +70,8 @@ def with_started_waves(row: PlanRow, old: Plan, new: Plan, *, is_restored: bool 
     """
     if new == old:
         return new
+    if is_restored:
+        new = without_guessed_renames(row, old, new)
     new = with_retirement_decided(with_started_vms(row, old, new))
     if not old.has_tasks or old.is_change != new.is_change:
         return new

@@ -17,6 +17,7 @@ from planner.change_plan.new_cluster.moved_vms import with_vms_kept
 from planner.change_plan.new_cluster.wave_names import MIGRATION_STEP
 from planner.core.formatting import join_names
 from planner.core.plan import Plan
+from planner.core.vm_origins import with_vm_edits_recorded
 from planner.models import Plan as PlanRow, StepRecord, User
 from planner.services import audit
 from planner.services.build_records import is_for_other_vms, records_of, vms_of_step
@@ -51,6 +52,13 @@ def with_started_vms(row: PlanRow, old: Plan, new: Plan) -> Plan:
         return new
     moved = started_vms(row, old)
     return with_vms_kept(old, new, moved) if moved else new
+
+
+def without_guessed_renames(row: PlanRow, old: Plan, earlier: Plan) -> Plan:
+    """Keep a VM that an undo or a restore brings back from passing for a migrated one."""
+    if old.is_change or old.vms == earlier.vms or not started_waves(row):
+        return earlier
+    return with_vm_edits_recorded(old, earlier, renames={})
 
 
 def with_vms_of_options(today: PlanRow, old: Plan, new: Plan) -> Plan:

@@ -362,3 +362,19 @@ def test_undo_in_today_drops_no_migrated_vm(web, option, alice):
 
     assert counts(today_of(option)) == counts(option) == {"Web": 6, "DB": 2, "Payroll": 1}
     assert "Payroll" in migrated(option)
+
+
+@pytest.mark.parametrize("way", ["restore", "undo"])
+def test_going_back_takes_no_vm_for_a_migrated_one_of_its_size(web, team, alice, way):
+    row = create_plan(team=team, plan=empty_migration(), by=alice)
+    import_export(web, row, ["Gone"])
+    earlier = reloaded(row).version
+    import_export(web, row, ["Moved"])
+    record_wave(web, row, "pilot")
+
+    if way == "undo":
+        undo_last(row, alice)
+    else:
+        restore_revision(row=reloaded(row), number=earlier, version=earlier + 1, by=alice)
+
+    assert (counts(row), migrated(row)) == ({"Gone": 1, "Moved": 1}, {"Moved"})
