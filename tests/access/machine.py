@@ -58,7 +58,9 @@ class AccessMachine:
     def _actor(self, is_allowed):
         """Return somebody who may act, but sometimes anybody, and whether they may."""
         allowed = list(filter(is_allowed, PEOPLE))
-        name = self.random.choice(allowed if allowed and self.random.random() < 0.85 else PEOPLE)
+        names = allowed if allowed and self.random.random() < 0.85 else PEOPLE
+        # Ann founded both teams, so she is the least likely to lose anything later.
+        (name,) = self.random.choices(names, [1 if name == "ann" else 5 for name in names])
         return name, name in allowed
 
     def _owner(self, team):
@@ -74,10 +76,13 @@ class AccessMachine:
         return GUEST_ROLES if plan else ("owner", *GUEST_ROLES)
 
     def _holder(self):
-        """Return a member or a guest, with their team and the guest's plan."""
+        """Return a member or a guest, with their team and plan. Prefer link owners."""
         holders = [(person, team, None) for team, person in self.model.members]
         holders += [(name, self.model.team_of[plan], plan) for plan, name in self.model.guests]
-        return self.random.choice(holders)
+        owned = (*self.model.links, *self.model.webhooks)
+        owners = {item.owner for item in owned if not item.is_suspended} - {"ann"}
+        weights = [5 if person in owners else 1 for person, _, _ in holders]
+        return self.random.choices(holders, weights)[0]
 
     def invite(self):
         model, plan = self.model, self.random.choice([None, *self.plans])
@@ -163,17 +168,17 @@ class AccessMachine:
 
     def take_link(self):
         links = [link for link in self.model.links if not link.is_revoked]
-        return self._take_over(links, self._sharer, User.take_link)
+        return self._take_over(links, self.model.may_take_link, User.take_link)
 
     def take_webhook(self):
-        return self._take_over(self.model.webhooks, self._owner, User.take_webhook)
+        return self._take_over(self.model.webhooks, self.model.may_take_webhook, User.take_webhook)
 
-    def _take_over(self, candidates, actor, take):
+    def _take_over(self, candidates, may_take, take):
         suspended = [owned for owned in candidates if owned.is_suspended]
         if not suspended:
             return False
         owned = self.random.choice(suspended)
-        by, is_allowed = actor(owned.place)
+        by, is_allowed = self._actor(lambda name: may_take(name, owned))
         take(self.users[by], owned.row)
         if is_allowed:
             owned.owner, owned.is_suspended = by, False

@@ -41,6 +41,14 @@ class Model:
     def owns(self, person, team):
         return self.members.get((team, person)) == "owner"
 
+    def may_take_link(self, person, link):
+        """A guest manages only their own links."""
+        is_member = (self.team_of[link.place], person) in self.members
+        return self.role(person, link.place) in WRITERS and (is_member or link.owner == person)
+
+    def may_take_webhook(self, person, webhook):
+        return self.owns(person, webhook.place)
+
     def is_last_owner(self, person, team):
         owners = [name for (_, name) in self.members if self.owns(name, team)]
         return set(owners) == {person}
