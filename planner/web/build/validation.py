@@ -17,6 +17,7 @@ from planner.services import validation
 from planner.services.clients.client_change import since_client_change
 from planner.services.cluster_reports import reports_of
 from planner.validation.comparison import ComparedTest, ForecastMatch, compare_with_forecast
+from planner.validation.coverage import Coverage
 from planner.validation.forecast import OUTCOME_WORDS, ExpectedOutcome, Forecast, forecast
 from planner.validation.report import (
     MessageLevel,
@@ -183,6 +184,7 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
     current_files = list(since_client_change(validation.files_of(opened.row), opened.row))
     selected_file = select_report(files if report else current_files, report)
     results = validation.load_validation_report(selected_file) if selected_file else None
+    coverage = validation.coverage_of(opened.row)
     expected = forecast(opened.plan, opened.report)
     groups = _groups(opened, expected, results)
     cluster_reports = opened.filter_visible(reports_of(opened.row))
@@ -190,8 +192,8 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
         **plan_page_context(opened, opened.report),
         "form": form,
         "files": [(file, report_summary(file.counts)) for file in files],
-        "headline": _headline(opened, results) if results else "",
-        "coverage": validation.coverage_of(opened.row),
+        "headline": _headline(opened, results, coverage) if results else "",
+        "coverage": coverage,
         "summary": report_summary(selected_file.counts) if selected_file else "",
         "shown": selected_file,
         "results": results,
@@ -205,11 +207,10 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
     return render(request, "build/validation.html", context)
 
 
-def _headline(opened: OpenedPlan, results: ValidationReport) -> str:
+def _headline(opened: OpenedPlan, results: ValidationReport, coverage: Coverage | None) -> str:
     if is_for_other_nodes(opened.plan, results):
         return "This report is for other nodes"
-    coverage = validation.coverage_of(opened.row)
-    if coverage and not (coverage.has_passed or coverage.failed):
+    if coverage and not coverage.has_passed and ReportedOutcome.FAILED not in results.counts:
         return "The validation is not complete"
     return report_headline(results.counts)
 

@@ -294,3 +294,27 @@ def test_step_does_not_earn_the_tick_of_one_that_was_split_off(web, team, alice)
     done = progress.tick(numbers["run-acceptance-tests"]).done
 
     assert numbers["create-test-vm"] not in done
+
+
+def test_headline_does_not_hide_a_failure_that_was_not_tested_again(web, built, alice):
+    report = passed_report(built.document)
+    store_report(built, alice, with_outcome(report, "Storage", ReportedOutcome.FAILED))
+
+    store_report(built, alice, with_outcome(report, "Storage", None))
+
+    assert open_page(web, "plan-validation", built).texts("//h1") == [
+        "The validation is not complete"
+    ]
+
+
+def test_validation_does_not_open_on_a_former_clients_report(web, built, alice):
+    upload_report(built, alice)
+
+    save(
+        built,
+        alice,
+        lambda plan: with_value(plan, "client/name", "Wingtip"),
+        client_change="different",
+    )
+
+    assert open_page(web, "plan-validation", built).response.context["shown"] is None
