@@ -13,14 +13,24 @@ from tests.support.waves import import_export
 from tests.support.world import wanted
 from tests.web.wizard.pages import STEPS
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 
-def test_every_page_opens_before_the_nodes_are_chosen(web, team, alice):
+@pytest.fixture
+def row(web, team, alice):
     form = NewPlanForm({}, teams=alice.teams.all())
     form.cleaned_data = {"client": "Contoso"}
     row = create_plan(team=team, plan=form.plan(), by=alice)
     import_export(web, row, [f"App{number}" for number in range(30)])
+    return row
+
+
+def test_findings_open_before_the_nodes_are_chosen(web, row):
+    assert web.get(reverse("plan-findings", args=[row.code])).status_code == 200
+
+
+@pytest.mark.slow
+def test_every_page_opens_before_the_nodes_are_chosen(web, row, alice):
     add_option(row=reloaded(row), by=alice)
     create_first_offer(row=reloaded(row), by=alice)
     routes = [
