@@ -66,6 +66,7 @@ def read_rows(
         if is_left_out:
             _leave_out(doubt)
     _mark_sections(rows)
+    spread = set()  # These rows are dropped, so that nobody deducts them again.
     for position, row in enumerate(rows):
         if not (row.quantity or row.is_hidden) and (
             items := _discounted_items(rows[:position], row)
@@ -73,7 +74,8 @@ def read_rows(
             questions.append(Doubt("discount", [row]))
             if answers.get(questions[-1].key):
                 _spread(row, items)
-    return rows, questions
+                spread.add(row.index)
+    return [row for row in rows if row.index not in spread], questions
 
 
 def _discounted_items(above: Sequence[QuoteRow], discount: QuoteRow) -> list[QuoteRow]:

@@ -153,10 +153,10 @@ def _question_about(doubt: Doubt) -> tuple[str, str, str]:
             f"Is {first} a total?",
         )
     if doubt.kind == "discount":
-        reason = "If it does not, the costs stay as they are before this discount."
-        return first, reason, f"Does {first} reduce the items above it, in proportion?"
+        reason = "Select No to ignore the discount, or to assign it to a single line below."
+        return first, reason, f"Should {first} be spread across the items above it?"
     if doubt.kind == "remark":
-        reason = f"It has “{doubt.rows[0].remark[:MAX_QUOTED_CHARACTERS]}” instead of a line total."
+        reason = f"Its line total reads “{doubt.rows[0].remark[:MAX_QUOTED_CHARACTERS]}”."
         return first, reason, f"Do you pay the price of {first} in addition to the other rows?"
     if doubt.kind == "hidden":
         reason = "The quote has no total that shows what the sender meant."

@@ -411,3 +411,13 @@ def test_row_with_a_word_for_its_line_total_gets_a_question(job, word):
     assert review.answer({question: "no"}).costs == [710_000]
     assert review.answer({question: "yes"}).costs == [910_000]
     assert job.for_server(f"{quote}\nTotal|||21300").questions == []
+
+
+def test_discount_that_was_spread_cannot_be_deducted_again(job):
+    review = job.for_server(f"{SERVERS}{DISCOUNT}Total|||21600")
+    (question,) = review.questions
+    discount = next(row for row in review.form.rows if row.cents < 0)
+
+    review.answer({question: "yes", f"row-{discount.index}": job.key("server")})
+
+    assert review.costs == [720_000]
