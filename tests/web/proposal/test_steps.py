@@ -167,8 +167,25 @@ def test_send_is_ticked_only_while_the_client_has_the_draft(web, team, alice):
     assert "Send" not in ticked_steps(select_next(prices, day_rate="2000"))
 
 
+def test_step_is_ticked_once_it_has_been_saved(web, design, alice):
+    Order(design, alice)
+    dates = select_next(open_page(web, "plan-proposal", design))
+    assert ticked_steps(open_page(web, "plan-proposal-send", design)) == ["Prices"]
+
+    select_next(dates)
+
+    assert ticked_steps(open_page(web, "plan-proposal-send", design)) == ["Prices", "Dates"]
+
+
+def test_published_proposal_has_no_step_left_to_save(web, team, alice):
+    page = open_page(web, "plan-proposal-send", job_at("sent", team, alice))
+
+    assert ticked_steps(page)[:3] == STEPS[:3]
+
+
 def test_step_with_something_to_do_is_not_ticked(web, design, alice):
     order = Order(design, alice)
+    select_next(open_page(web, "plan-proposal-edit-text", design))
     assert "Text and terms" in ticked_steps(open_page(web, "plan-proposal", design))
 
     order.revise(exclusions=("Work for {reference}",))
