@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan import Task as PlannedTask, change_plan
 from planner.change_plan.kept_hosts.work import ReuseHost
-from planner.change_plan.new_cluster.fixed_waves import waves_in_keys
+from planner.change_plan.new_cluster.fixed_waves import wave_in_key, waves_in_keys
 from planner.change_plan.new_cluster.successors import vm_successors
 from planner.change_plan.work import RetireCluster, RetireHosts
 from planner.core.formatting import pluralize
@@ -39,6 +39,19 @@ def unmoved_vms(plan: Plan, task: Task, open_tasks: Iterable[Task], running: Pla
     if not waves:
         return ""
     return change.describe_vms([vm for wave in waves for vm in wave.vms]) or "the VMs"
+
+
+def recorded_deletions(plan: Plan, step: Task, tasks: Iterable[Task]) -> list[Task]:
+    """Return the recorded steps that were allowed only because a wave's ``step`` was done."""
+    wave = _owner(plan, step)
+    if not (wave and wave_in_key(step.key) and step.step) or step.step.optional or step.step.is_own:
+        return []
+    deletions = []
+    for task in tasks:
+        owner = _owner(plan, task) if task.ticked else None
+        if owner and owner.number > wave.number and isinstance(owner.work, DELETING_WORK):
+            deletions.append(task)
+    return deletions
 
 
 def _owner(plan: Plan, task: Task) -> PlannedTask | None:

@@ -32,6 +32,7 @@ from tests.support.waves import (
     migrated,
     move_to,
     record_wave,
+    wave_steps,
     waves,
 )
 from tests.web.wizard.test_fixed_waves import today_of
@@ -378,3 +379,17 @@ def test_going_back_takes_no_vm_for_a_migrated_one_of_its_size(web, team, alice,
         restore_revision(row=reloaded(row), number=earlier, version=earlier + 1, by=alice)
 
     assert (counts(row), migrated(row)) == ({"Gone": 1, "Moved": 1}, {"Moved"})
+
+
+def test_wave_stays_recorded_while_the_deletion_of_its_sources_does(web, row):
+    for name in list(waves(row))[1:]:
+        record_wave(web, row, name)
+    deletion = last_task_step(web, row).number
+    progress = open_progress(web, row).tick(deletion)
+    (wave,) = wave_steps(progress, "pilot")
+
+    refused = progress.untick(wave)
+
+    assert wave in refused.done
+    assert deletion in refused.messages(messages.WARNING)
+    assert wave not in refused.untick(deletion).untick(wave).done
