@@ -76,8 +76,8 @@ def passed_report(plan):
     for line in forecast(plan, check(plan)).lines:
         if line.outcome is not ExpectedOutcome.NOT_RUN:
             results.append(ReportedTest(line.test.category, line.name, ReportedOutcome.SUCCESS, ""))
-    nodes = tuple(ReportedNode(f"{node.name}.example.org") for node in plan.nodes)
-    return ValidationReport(nodes, "", "", tuple(results))
+    names = (f"{node.name}.{plan.domain_of(node) or 'example.org'}" for node in plan.nodes)
+    return ValidationReport(tuple(map(ReportedNode, names)), "", "", tuple(results))
 
 
 def store_report(row, by, report):
