@@ -13,8 +13,12 @@ from planner.change_plan.keys import is_repair_key
 from planner.change_plan.node_operations import DERIVED_FIELDS
 from planner.change_plan.outline import Outline, TaskOutline
 from planner.change_plan.work import CableArray
-from planner.core.device_ids import DevicePath, with_ids
+from planner.core.device_ids import NOUNS, DevicePath, with_ids
 from planner.core.grouping import by_key
+from planner.schema import StorageArray, Switch
+
+# The steps of a build that install all devices of a kind at once
+INSTALLING_STEPS = {"rack-storage": NOUNS[StorageArray], "connect-switches": NOUNS[Switch]}
 
 
 class WorkMap:
@@ -29,6 +33,8 @@ class WorkMap:
     ) -> None:
         self._old, self._new = old, new
         self._devices = {path: new.devices[successor] for path, successor in successors.items()}
+        added_paths = new.devices.keys() - successors.values()
+        self._added_ids = [new.devices[path].id for path in added_paths if path.is_new]
         self._tasks: dict[str, TaskOutline | None] = dict.fromkeys(task.key for task in old.tasks)
         ids = {device.id: "removed" for device in old.devices.values()}
         ids |= {old.devices[path].id: device.id for path, device in self._devices.items()}
@@ -59,6 +65,8 @@ class WorkMap:
             if new is None or self._has_more_work(old, new):
                 return None
             return key.removesuffix(old.recorded_name) + new.recorded_name
+        if noun := INSTALLING_STEPS.get(key):
+            return None if any(noun in device_id for device_id in self._added_ids) else key
         # A build names devices in keys such as "expand-array:SAN01" and "fail-port:hv01/nic1".
         action, _, subject = key.partition(":")
         name, slash, part = subject.partition("/")
