@@ -58,7 +58,7 @@ def _design(job: Job) -> Mark:
         summary = f"Not reviewed: {and_list(step.title for step in unvisited)}"
     if Level.BLOCKER in problems or counts["refused"]:
         return attention(summary, Level.BLOCKER)
-    if unvisited:
+    if unvisited or not job.design.vms:
         has_moved_on = job.stage > PlanStage.DESIGN or job.has_begun
         return Mark("passed" if has_moved_on else "current", summary)
     return Mark("done", summary)
