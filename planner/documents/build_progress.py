@@ -17,6 +17,7 @@ from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
 from planner.core.project_dates import ProjectDates
 from planner.documents.acceptance.numbered import LETTER, numbered_tests
+from planner.documents.acceptance.rounds import Round, rounds_of
 from planner.documents.build_steps import BUILD_LETTER, BuildStage, Step
 from planner.documents.build_steps.added_steps import (
     ADDED_TO_CHANGES,
@@ -241,14 +242,30 @@ def acceptance_progress(plan: Plan, attempts: Iterable[Attempt]) -> tuple[TaskGr
     """Return the acceptance tests by group, each with its latest attempts."""
     plan = built_plan(plan)
     node_names = tuple(node.name for node in plan.nodes)
+    attempts = list(attempts)
     groups = []
     for title, tests in numbered_tests(plan):
-        tasks = tuple(
-            Task(test.number, test.key, test.title, "", node_names if test.each_node else ())
-            for test in tests
-        )
-        groups.append(TaskGroup(title, tasks))
+        tasks = []
+        for test in tests:
+            nodes = node_names if test.each_node else ()
+            rounds = rounds_of(plan, test.number)
+            if len(rounds) > 1 and not nodes:
+                nodes = tuple(node for due in rounds.values() for node in due.nodes)
+                attempts += _for_each_round(test.key, rounds, attempts)
+            tasks.append(Task(test.number, test.key, test.title, "", nodes))
+        groups.append(TaskGroup(title, tuple(tasks)))
     return _with_attempts(groups, attempts)
+
+
+def _for_each_round(
+    key: str, rounds: Mapping[str, Round], attempts: list[Attempt]
+) -> list[Attempt]:
+    """Count a result that names no node for the first round, and for those that were completed."""
+    completed = {attempt.key for attempt in attempts if attempt.result == DONE}
+    completed.add(next(iter(rounds)))
+    nodes = [node for step in rounds if step in completed for node in rounds[step].nodes]
+    without_node = [attempt for attempt in attempts if attempt.key == key and not attempt.node]
+    return [attempt._replace(node=node) for attempt in without_node for node in nodes]
 
 
 def all_tasks(plan: Plan) -> tuple[Task, ...]:
@@ -263,8 +280,11 @@ def earlier_attempts(groups: Iterable[TaskGroup], attempts: Iterable[Attempt]) -
     They were recorded for a step, test or node that the build plan no longer has.
     """
     ordered = sorted(attempts, key=lambda attempt: attempt.started)
-    task_index = TaskIndex((task for group in groups for task in group.tasks), ordered)
-    return [attempt for attempt in ordered if task_index.task_and_node(attempt) is None]
+    tasks = [task for group in groups for task in group.tasks]
+    task_index = TaskIndex(tasks, ordered)
+    counted = {last._replace(node=ONCE) for task in tasks for last in task.last.values()}
+    unmatched = (attempt for attempt in ordered if task_index.task_and_node(attempt) is None)
+    return [attempt for attempt in unmatched if attempt not in counted]
 
 
 @dataclass(frozen=True, slots=True)

@@ -69,6 +69,15 @@ def acceptance_rounds(plan: Plan) -> dict[str, Round]:
     return rounds
 
 
+def rounds_of(plan: Plan, number: str) -> dict[str, Round]:
+    """Return the rounds in which a test is due, each with only that test."""
+    rounds = {}
+    for key, due in acceptance_rounds(plan).items():
+        if tests := tuple(test for test in due.tests if test.number == number):
+            rounds[key] = due._replace(tests=tests)
+    return rounds
+
+
 def _checks(
     plan: Plan, test: AcceptanceTest, clusters: Sequence[Plan]
 ) -> Iterator[tuple[int, AcceptanceTest]]:

@@ -6,20 +6,25 @@ import pytest
 
 from clusterwright import quick_start
 from planner.core.baseline import start_change
-from planner.core.paths import with_value
-from planner.documents.build_progress import all_tasks
+from planner.core.paths import change_part, part_at, with_value
+from planner.documents.acceptance.rounds import acceptance_rounds
+from planner.documents.build_progress import acceptance_progress, all_tasks
 from planner.documents.chapters.build_record import build_record
 from planner.documents.content.document_info import DocumentInfo
-from planner.services.build_records import attempts
+from planner.services.build_records import attempts, mark_tasks_complete
+from planner.services.clients.client_choice import ClientChange
 from planner.services.documents.metadata import document_info
-from planner.services.plans.today import create_project
+from planner.services.plans.today import become_today, create_project
+from planner.services.plans.undo import undo_save
 from planner.services.projects.plan_stage import plan_stage
 from planner.services.projects.stages import set_closed
 from planner.services.validation import coverage_of
 from planner.validation.report import ReportedNode, ReportedOutcome
 from tests.orders.deal import two_options
 from tests.second_week.projects import small_cluster
+from tests.support.builders import a_plan
 from tests.support.jobs import client_link, complete_steps, job_at, main_text, open_link, open_page
+from tests.support.kept_hosts import one_kept_host
 from tests.support.progress import open_progress
 from tests.support.projects import current_status, reloaded, save
 from tests.support.stages import (
@@ -318,3 +323,124 @@ def test_validation_does_not_open_on_a_former_clients_report(web, built, alice):
     )
 
     assert open_page(web, "plan-validation", built).response.context["shown"] is None
+
+
+@pytest.mark.parametrize(
+    ("suffix", "counts"),
+    [
+        (".lab.example.net", False),
+        (".CORP.example.com", True),
+        (".site.corp.example.com", True),
+        ("", True),
+    ],
+)
+def test_namesakes_in_another_domain_earn_no_validation(team, alice, suffix, counts):
+    plan = quick_start({"client": "Fabrikam", "storage": "iscsi", "domain": "corp.example.com"})
+    row = job_at("ordered", team, alice, plan)
+    names = (f"{node.name}{suffix}" for node in plan.nodes)
+
+    store_report(row, alice, on_nodes(passed_report(plan), *names))
+
+    assert coverage_of(row).has_passed == counts
+    assert (current_status(row).stage == "built") == counts
+
+
+def results_by_number(row):
+    row = reloaded(row)
+    groups = acceptance_progress(row.document, attempts(row))
+    return {test.number: test for group in groups for test in group.tasks}
+
+
+def repeated_tests(plan):
+    first, last = acceptance_rounds(plan).values()
+    later = {test.number for test in last.tests}
+    return [test for test in first.tests if test.number in later]
+
+
+@pytest.mark.parametrize("has_trials", [False, True])
+def test_test_of_the_first_round_is_due_again_for_a_host_that_joins(web, team, alice, has_trials):
+    plan = one_kept_host()
+    row = job_at("ordered", team, alice, plan)
+    number = next(test.number for test in repeated_tests(plan) if bool(test.trials) == has_trials)
+
+    submit(open_page(web, "plan-documents-tests", row, at=number), "Passed on HV01, next test")
+    assert results_by_number(row)[number].is_pending
+
+    submit(open_page(web, "plan-documents-tests", row, at=number), "Passed on HV02, next test")
+    assert results_by_number(row)[number].is_done
+
+
+def test_result_without_a_node_counts_for_the_rounds_that_were_run(team, alice):
+    """Version 1.9.0 stored one result for all trials."""
+    plan = one_kept_host()
+    row = reloaded(job_at("ordered", team, alice, plan))
+    number = next(test.number for test in repeated_tests(plan) if test.trials)
+    mark_tasks_complete(row=row, done=[(results_by_number(row)[number], "")], by=alice)
+    assert results_by_number(row)[number].places_with("done") == ["HV01"]
+
+    complete_steps(row, alice)
+
+    assert results_by_number(row)[number].is_done
+
+
+@pytest.mark.parametrize(
+    ("key", "path"), [("rack-storage", "storage/arrays"), ("connect-switches", "switches")]
+)
+def test_device_that_is_added_afterward_is_not_installed(web, built, alice, key, path):
+    def is_done():
+        return next(step for step in open_progress(web, built).steps if step.key == key).is_done
+
+    first, *others = part_at(reloaded(built).document, path.split("/"))
+    save(built, alice, lambda plan: change_part(plan, f"{path}/{first.name}", model="Other"))
+    assert is_done()
+
+    devices = (first, *others, replace(first, name="Spare"))
+    save(built, alice, lambda plan: with_value(plan, path, devices))
+    assert not is_done()
+
+    undo_last_save(built, alice)
+    assert is_done()
+
+
+def switch_client(row, by, name):
+    def rename(plan):
+        return with_value(plan, "client/name", name)
+
+    save(row, by, rename, client_change=ClientChange.DIFFERENT)
+
+
+def undo_last_save(row, by):
+    row = reloaded(row)
+    undo_save(row=row, number=row.version, by=by)
+
+
+def test_change_for_a_former_client_keeps_no_tick(web, team, alice):
+    upgrade = with_value(start_change(small_cluster()), "nodes/*/memory_gib", 512)
+    option = create_project(
+        team=team, plan=with_value(upgrade, "client/name", "Fabrikam"), by=alice
+    )
+    complete_steps(option, alice)
+    upload_report(option, alice)
+    today = become_today(row=reloaded(option), version=reloaded(option).version, by=alice)
+    assert marks(web, option)["handover"] == "done"
+
+    switch_client(today, alice, "Wingtip")
+
+    assert "done" not in (marks(web, option)[stage] for stage in ("order", "build", "handover"))
+
+
+def test_design_without_vms_is_not_ticked(web, team, alice):
+    row = job_at("design", team, alice, quick_start({"client": "Fabrikam"}))
+    assert marks(web, row)["design"] == "done"
+
+    save(row, alice, lambda plan: replace(plan, vms=()))
+
+    assert marks(web, row)["design"] == "current"
+
+
+def test_wizard_ticks_no_step_that_is_not_set(web, team, alice):
+    row = job_at("design", team, alice, a_plan())
+
+    stops = open_page(web, "plan-wizard", row, "project").response.context["stops"]
+
+    assert not [stop.slug for stop in stops if stop.mark.is_done]
