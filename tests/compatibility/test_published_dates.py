@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from planner.offers import offer_json
+from planner.services.offers.page_content import ProposalContent, load_released_proposal
 from planner.services.plans.saving import create_plan
-from planner.web.sharing.proposal_content import ProposalContent, load_released_proposal
 from tests.documents.proposal.test_promises import text_of
 from tests.support.builders import example
 from tests.support.released_proposals import store_release

@@ -7,8 +7,8 @@ from planner.core.paths import with_value
 from planner.designer.quick_start import quick_start
 from planner.offers import offer_json
 from planner.offers.licenses import license_pieces
+from planner.services.offers.page_content import load_released_proposal
 from planner.services.plans.saving import create_plan
-from planner.web.sharing.proposal_content import load_released_proposal
 from tests.support.released_proposals import release_offer
 
 

@@ -11,7 +11,7 @@ from planner.offers import offer_json
 from planner.offers.move_costs import move_costs
 from planner.offers.prices import annual_total, discount, discounted_sums, total, vat
 from planner.offers.schema import Migration, Offer, Payment, Piece, Price
-from planner.web.sharing.proposal_content import ProposalContent
+from planner.services.offers.page_content import ProposalContent
 from tests.documents.proposal.reading import Html, sheet
 from tests.support.builders import example
 from tests.support.offers import offer_for

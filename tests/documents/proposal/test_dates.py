@@ -14,10 +14,10 @@ from planner.documents.proposal.preparation import remarks
 from planner.offers import offer_json
 from planner.offers.schema import Offer, Phase
 from planner.schema import ClosedDates, OwnWork
+from planner.services.offers.page_content import load_released_proposal
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.services.project_dates import project_dates
-from planner.web.sharing.proposal_content import load_released_proposal
 from tests.documents.proposal.test_own_tasks import SUNDAYS, client_page, each_task, with_work
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.proposal.test_running_cluster import prepared, today

@@ -30,7 +30,7 @@ from planner.offers.prices import sums, total
 from planner.offers.schema import Migration, MoveCost, Price, Question, Scope, Situation, Term
 from planner.rules import check
 from planner.schema import ClosedDates, OwnWork, Witness
-from planner.web.sharing.proposal_content import ProposalContent
+from planner.services.offers.page_content import ProposalContent
 from tests.documents.corpus import texts_of
 from tests.documents.proposal.reading import plain, sheet
 from tests.support.offers import TODAY, offer_for

@@ -13,7 +13,7 @@ from planner.documents.proposal.proposal import Proposal
 from planner.importers.dates import read_date
 from planner.offers import offer_json
 from planner.schema import MaintenanceWindow, OwnTask, OwnWork, TaskEdit
-from planner.web.sharing.proposal_content import ProposalContent
+from planner.services.offers.page_content import ProposalContent
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.proposal.test_running_cluster import improved, prepared
 

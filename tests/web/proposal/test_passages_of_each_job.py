@@ -4,16 +4,16 @@ import re
 from dataclasses import replace
 
 import pytest
-from django.template.loader import render_to_string
 
 from planner.designer.planned_changes import add_node
 from planner.documents.html import document_html
 from planner.documents.proposal.english.publishing import offer_to_publish
+from planner.models import Release
 from planner.offers.schema import Edit
+from planner.services.offers.client_page import render_page
 from planner.services.offers.drafts import draft
 from planner.services.plans.saving import create_plan
 from planner.web.proposal.edit_list import passage_key
-from planner.web.sharing.proposal_content import ProposalContent
 from tests.documents.proposal.reading import Html
 from tests.documents.proposal.test_migration_tasks import moving
 from tests.documents.proposal.test_running_cluster import improved
@@ -43,11 +43,9 @@ def create_project(job, team, user):
 
 
 def client_page(proposal):
-    content = ProposalContent(
-        replace(proposal, offer=offer_to_publish(proposal), is_published=True)
-    )
-    context = {"content": content, "options": [], "release": None, "accepted": True}
-    return Html(render_to_string("sharing/_proposal.html", context)).text
+    published = replace(proposal, offer=offer_to_publish(proposal), is_published=True)
+    page = render_page(Release(), published)
+    return Html(f"<h1>{page.title}</h1>{page.summary}{page.details}").text
 
 
 def check_links(web, row, editor, passages):

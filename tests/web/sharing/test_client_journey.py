@@ -17,11 +17,11 @@ from planner.services.client_replies import settle_reply
 from planner.services.link_mail import mail_link
 from planner.services.link_visits import link_by_token
 from planner.services.mail import deliver_waiting
+from planner.services.offers.page_content import load_released_proposal
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.teams.teams import document_branding
-from planner.web.sharing.proposal_content import load_released_proposal
 from tests.documents.proposal.reading import Html, plain
 from tests.support.builders import example
 from tests.support.pages import form_data

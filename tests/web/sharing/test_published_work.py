@@ -8,7 +8,7 @@ from planner.change_plan import change_plan, dating
 from planner.designer.planned_changes import add_node
 from planner.documents.proposal.english import change_summary
 from planner.documents.proposal.preparation import prepare
-from planner.web.sharing.proposal_content import ProposalContent, load_released_proposal
+from planner.services.offers.page_content import ProposalContent, load_released_proposal
 from tests.documents.proposal.test_promises import INFO
 from tests.support.offers import offer_for
 from tests.support.projects import a_running_project

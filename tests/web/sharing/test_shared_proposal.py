@@ -17,10 +17,10 @@ from planner.offers.schema import Migration, MoveWave
 from planner.schema import Client
 from planner.services import sharing
 from planner.services.client_replies import settle_reply
+from planner.services.offers.page_content import ProposalContent, load_released_proposal
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.proposal_links import ensure_client_link, proposal_for_link
 from planner.services.releases import withdraw_release
-from planner.web.sharing.proposal_content import ProposalContent, load_released_proposal
 from tests.compatibility.former_wording import former
 from tests.documents.proposal.reading import Html, plain
 from tests.support.builders import example

@@ -48,7 +48,7 @@ from planner.documents.proposal.english.situation import background, vm_appendix
 from planner.documents.proposal.english.solution import by_cluster, solution
 from planner.documents.proposal.english.summary import who_answers, why_now
 from planner.documents.proposal.english.total_outages import outage_warning
-from planner.documents.proposal.english.words import TOGETHER
+from planner.documents.proposal.english.words import TOGETHER, money
 from planner.documents.proposal.english.work_summary import (
     price_coverage,
     schedule_overview,
@@ -63,6 +63,7 @@ from planner.models import Release, Revision
 from planner.offers import offer_json
 from planner.offers.clauses import Clause
 from planner.offers.clusters import plan_of_clusters
+from planner.offers.prices import total
 from planner.offers.schedule import PlannedPhase, calendar, with_dates
 from planner.offers.schema import Chapter, EditedChapter, Offer
 from planner.offers.stored_texts import clause_of
@@ -165,6 +166,12 @@ class ProposalContent:
     @property
     def title(self) -> str:
         return self.offer.title or (title(self.proposal) if self.facts else "Proposal")
+
+    @cached_property
+    def totals(self) -> dict[str, str]:
+        """Return each option's price by its key, as the PDF states it."""
+        offer = self.offer
+        return {key: money(total(offer, key), offer.currency) for key in offer.keys}
 
     @property
     def lead(self) -> str:
