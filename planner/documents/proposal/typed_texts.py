@@ -25,6 +25,7 @@ def _in_offer(offer: Offer) -> Iterator[str | None]:
     yield from (getattr(offer, name) for name in OWN_TERMS)
     yield from (text for _, text in standard_fields(offer))
     yield from (offer.paragraphs or {}).values()
+    yield from (edit.text for edit in offer.edits or ())
     yield from offer.situation.text if offer.situation else ()
     yield from (line.name for line in offer.prices or ())
     yield from (phase.name for phase in offer.phases or ())

@@ -14,6 +14,7 @@ from planner.documents.content.blocks import KeyFigures
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.open_questions import open_questions
 from planner.documents.pdf.child import typesetter
+from planner.documents.proposal.edits.passages import list_passages
 from planner.documents.proposal.english.basis import plan_questions
 from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.proposal.english.summary import why_now
@@ -27,7 +28,7 @@ from planner.documents.proposal.proposal import Proposal
 from planner.offers import offer_json
 from planner.offers.move_costs import totals
 from planner.offers.prices import sums, total
-from planner.offers.schema import Migration, MoveCost, Price, Question, Scope, Situation, Term
+from planner.offers.schema import Edit, Migration, MoveCost, Price, Question, Scope, Situation, Term
 from planner.rules import check
 from planner.schema import ClosedDates, OwnWork, Witness
 from planner.services.offers.page_content import ProposalContent
@@ -255,6 +256,20 @@ def test_typed_dates_are_printed_as_typed_and_all_others_month_first():
     assert (plain(result.title), plain(result.subtitle)) == ("Stage 2 March 2027", typed)
     assert "Stage 2 March 2027 is valid until January 21, 2027." in words(result.sections)
     assert "sign the order form by January 21, 2027" in words(result.sections)
+
+
+def test_edited_passage_is_printed_as_typed():
+    typed = "Phase 2 March deliveries are excluded."
+    suggested = prepared(date_style="month_first")
+    passage = next(
+        each
+        for each in list_passages(document(suggested, INFO), suggested.proposal.offer)
+        if each.is_editable and "2027" not in each.text
+    )
+
+    edited = prepared(date_style="month_first", edits=(Edit(replaces=passage.text, text=typed),))
+
+    assert typed in words(document(edited, INFO).sections)
 
 
 def test_typed_date_does_not_protect_a_date_that_merely_contains_it():
