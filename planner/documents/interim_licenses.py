@@ -1,19 +1,10 @@
-"""Counts the licenses for nodes that run more Windows VMs while kept hosts have yet to join.
+"""The order lines for the licenses that nodes need while kept hosts have yet to join."""
 
-A license can move to another server only every 90 days (LIC-07), so even a short peak counts. The
-peaks follow from the tasks, on which the finished cluster's count in ``analysis`` cannot depend.
-"""
-
-from collections import Counter
 from collections.abc import Iterator
 
-from planner.analysis.capacity.licenses import CORES_IN_A_PACK, needs_rights, node_licenses
-from planner.analysis.capacity.owned_licenses import planned_shortfalls, shortfalls
-from planner.analysis.placement.model import vm_instances
-from planner.change_plan import change_plan
-from planner.core.caching import once_per_plan
+from planner.analysis.capacity.licenses import CORES_IN_A_PACK
+from planner.change_plan.kept_hosts.interim_licenses import interim_cores, uncovered_peaks
 from planner.core.formatting import and_list, pluralize
-from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.clusters import clusters_of
@@ -36,11 +27,10 @@ def interim_packs(plan: Plan) -> int:
 
 def interim_lines(plan: Plan) -> Iterator[Material]:
     for name, cluster in clusters_of(plan):
-        peaks = uncovered_peaks(cluster)
-        if peaks and (cores := _missing_cores(cluster, peaks)):
+        if cores := interim_cores(cluster):
             loads = and_list(
                 f"{node} runs up to {pluralize(count, 'Windows Server VM')}"
-                for node, count in peaks.items()
+                for node, count in uncovered_peaks(cluster).items()
             )
             yield Material(
                 "Licenses",
@@ -50,48 +40,3 @@ def interim_lines(plan: Plan) -> Iterator[Material]:
                 f"Until all hosts have joined, {loads}. Compare the total with Datacenter.",
                 cluster=name,
             )
-
-
-def _missing_cores(plan: Plan, peaks: dict[str, int]) -> int:
-    planned = planned_shortfalls(plan)
-    needs = []
-    for need, _, _ in planned:
-        cores = need.quantity
-        if need.node.name in peaks:
-            cores = node_licenses(plan, need.node, peaks[need.node.name]).smaller or cores
-        needs.append(need._replace(quantity=cores))
-    to_buy = sum(shortfall.to_buy for shortfall in shortfalls(plan, needs))
-    return to_buy - sum(shortfall.to_buy for shortfall in planned)
-
-
-@once_per_plan
-def uncovered_peaks(plan: Plan) -> dict[str, int]:
-    """Return the most Windows VMs on each node whose planned Standard licenses are too few."""
-    if not kept_hosts(plan):
-        return {}
-    needs = {
-        need.node.name: need
-        for need, _, _ in planned_shortfalls(plan)
-        if need.edition == "standard" and need.is_in_cores
-    }
-
-    def is_covered(name: str, guests: int) -> bool:
-        need = needs.get(name)
-        return (
-            need is None or (node_licenses(plan, need.node, guests).smaller or 0) <= need.quantity
-        )
-
-    peaks: Counter[str] = Counter()
-    for guests in _guests_while_incomplete(plan) if needs else ():
-        peaks |= guests
-    return {name: count for name, count in peaks.items() if not is_covered(name, count)}
-
-
-def _guests_while_incomplete(plan: Plan) -> Iterator[Counter[str]]:
-    """Yield the number of Windows VMs on each node, for every task before the last one joins."""
-    instances = vm_instances(plan)
-    windows_vms = {name for name in instances if needs_rights(instances[name].vm.guest_os or "")}
-    for task in change_plan(plan).tasks:
-        nodes = task.sides.cluster.servers if task.sides else ()
-        if 0 < len(nodes) < len(plan.nodes):
-            yield Counter({node.name: len(windows_vms.intersection(node.vms)) for node in nodes})

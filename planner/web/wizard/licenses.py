@@ -21,13 +21,14 @@ from planner.core.ownership import can_be_today
 from planner.core.plan import Plan, at_least
 from planner.core.quantities import LICENSED_CORES
 from planner.core.vms import total_load
+from planner.designer.license_costs import list_cost
 from planner.designer.questions.answers import Answers
 from planner.designer.running_cluster import is_description
 from planner.documents.chapters.license_count import describe_license_count
 from planner.schema import OwnedLicenses
 from planner.schema.fields import Edition
-from planner.sizing.licenses import CORES_PRICED, exact, round_half_up
-from planner.sizing.prices import LICENSE_PRICES, STANDARD
+from planner.sizing.licenses import round_half_up
+from planner.sizing.prices import STANDARD
 from planner.web.wizard.fields import AmountField, select
 from planner.web.wizard.layout import Include, Live, side_by_side
 from planner.web.wizard.row_table import Values
@@ -126,7 +127,7 @@ def license_cost(plan: Plan, edition: Edition) -> str:
     plan = in_edition(plan, edition)
     if not is_counted_in_cores(plan):
         return ""
-    cost = cores_to_buy(plan) * exact(LICENSE_PRICES.of(edition) or 0) / CORES_PRICED
+    cost = list_cost(plan, edition)
     return f"{STANDARD.currency} {round_half_up(cost):,} for {edition.capitalize()}"
 
 
