@@ -9,7 +9,12 @@ from dataclasses import replace
 from typing import NamedTuple, cast, get_args
 
 from planner.analysis.capacity.license_needs import LicenseNeed, needs_by_node
-from planner.analysis.capacity.licenses import CORES_IN_A_PACK, licenses_in_a_set
+from planner.analysis.capacity.licenses import (
+    CORES_IN_A_PACK,
+    guests_per_license_set,
+    licenses,
+    licenses_in_a_set,
+)
 from planner.core.added_parts import differs
 from planner.core.baseline import existing_device, retired_devices
 from planner.core.caching import once_per_plan
@@ -87,6 +92,21 @@ def planned_shortfalls(plan: Plan) -> list[Shortfall]:
     if can_be_today(plan):  # A description of a running cluster orders nothing.
         return [Shortfall(need, 0) for need in needs]
     return shortfalls(plan, needs)
+
+
+def is_licensed_for(plan: Plan, failures: int) -> bool:
+    """Return whether the licenses that a plan counts also cover its VMs with more nodes down."""
+    planned = plan.capacity.node_failures_to_tolerate
+    limited = {
+        need.node.name
+        for need, to_buy, _ in planned_shortfalls(plan)
+        if guests_per_license_set(need.edition, need.version)
+        and (to_buy or not (plan.licenses and plan.licenses.edition == "datacenter"))
+    }
+    if failures <= planned or not limited or can_be_today(plan):
+        return True
+    pairs = zip(licenses(plan, planned).nodes, licenses(plan, failures).nodes, strict=True)
+    return all(needed.sets <= counted.sets for counted, needed in pairs if needed.name in limited)
 
 
 def shortfalls(plan: Plan, needs: Iterable[LicenseNeed]) -> list[Shortfall]:

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from planner.analysis.failures import FailureResult, FailureRow, failure_matrix
 from planner.analysis.failures.current_faults import already_down, assumed_repairs
-from planner.analysis.failures.effects import DEGRADED, OUTAGE, RANKS, Outage, Symptom
+from planner.analysis.failures.effects import DEGRADED, OUTAGE, RANKS, Outage, Symptom, user_harm
 from planner.analysis.failures.row_titles import KINDS
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
@@ -24,6 +24,7 @@ def _result(before: str, highlight: str, after: str, tone: Tone = "caution") -> 
 NO_IMPACT = _result("All VMs ", "keep running", "", "good")
 OUTAGE_REMAINS = _result("This ", "outage remains", " possible", "bad")
 NO_SUCH_PART = TableCell(DASH)
+LOSSES = {Symptom.VOLUMES_OFFLINE, Symptom.NO_HOST, Symptom.DOWN_WITH_NODE, Symptom.CUT_OFF}
 SYMPTOMS = {
     Symptom.VOLUMES_OFFLINE: _result("Some volumes ", "go offline", ""),
     Symptom.NO_HOST: _result("Some VMs ", "stay offline", ""),
@@ -48,9 +49,16 @@ def worst_failures(plan: Plan) -> dict[str, FailureResult]:
 
 
 def _worst_first(row: FailureRow) -> tuple[int, ...]:
-    """Sort by effect. Among equals, certain results come first, and then those that stop VMs."""
+    """Sort by harm. Among equals, certain results come first, and then those that stop VMs."""
     loss = row.loss
+    harm = user_harm(
+        loss.effect,
+        loses_vms=loss.is_undecided or not LOSSES.isdisjoint(loss.symptoms),
+        restarts=Symptom.RESTARTED in loss.symptoms,
+        moves=Symptom.MOVED in loss.symptoms,
+    )
     return (
+        -harm,
         -RANKS[loss.effect],
         loss.is_undecided,
         loss.outage is Outage.UNREACHABLE,

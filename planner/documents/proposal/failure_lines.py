@@ -4,6 +4,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
+from planner.analysis.capacity.owned_licenses import is_licensed_for
+from planner.analysis.failures import Component
 from planner.analysis.failures.effects import (
     RANKS,
     UNNOTICED,
@@ -44,7 +46,8 @@ class FailureLine:
     the affected data has a replica. ``servers`` counts the servers in the one rack that the row is
     about, and ``holds_storage`` means that an array is in it too. ``storage`` says what provides
     the storage. ``is_outgrown`` means that all VMs run after the failure today, but that some would
-    find no room after the planned growth.
+    find no room after the planned growth. ``card`` is set if no cable or port does as much harm as
+    a whole card. ``is_unlicensed`` means that the remaining servers lack licenses for the VMs.
     """
 
     subjects: tuple[Subject, ...]
@@ -57,6 +60,8 @@ class FailureLine:
     holds_storage: bool = False
     storage: Literal["array", "file_server", "software"] = "array"
     is_outgrown: bool = False
+    card: Literal["", "network", "storage"] = ""
+    is_unlicensed: bool = False
 
 
 @once_per_plan
@@ -70,6 +75,8 @@ def failure_lines(plan: Plan) -> tuple[FailureLine, ...]:
     if len(plan.nodes) > 1:
         differ = _have_different_kinds(maintenance_outcomes(plan))
         line = FailureLine(("maintenance",), failure_in_maintenance(plan), is_worst=differ)
+        if line.outcome.is_survived and not line.outcome.stopped:
+            line = replace(line, is_unlicensed=not is_licensed_for(plan, 2))
         lines.append(_with_growth(plan, line, ()))
     return tuple(sorted(_merge_related_lines(lines), key=_table_order))
 
@@ -108,9 +115,19 @@ def _subject_lines(plan: Plan, subject: Subject, cases: list[FailureCase]) -> It
     elif subject in LOCATIONS:
         yield from _location_lines(plan, subject, cases)
     else:
-        yield _with_growth(
-            plan, FailureLine((subject,), worst, is_worst=_have_different_kinds(outcomes)), cases
-        )
+        line = FailureLine((subject,), worst, is_worst=_have_different_kinds(outcomes))
+        if subject == "connection":
+            parts = [case.part for case in cases if case.outcome.kind == worst.kind]
+            line = replace(line, card=_kind_of_cards(plan, parts))
+        yield _with_growth(plan, line, cases)
+
+
+def _kind_of_cards(plan: Plan, parts: Sequence[Component]) -> Literal["", "network", "storage"]:
+    """Return "" unless all of the parts are cards. A card with any NIC is a network card."""
+    if any(part.kind != "card" for part in parts):
+        return ""
+    nic_cards = {(nic.card or "").casefold() for node in plan.nodes for nic in node.nics}
+    return "network" if any(part.last.casefold() in nic_cards for part in parts) else "storage"
 
 
 def _room_link_lines(plan: Plan, one_link: Outcome, split: FailureCase) -> Iterator[FailureLine]:

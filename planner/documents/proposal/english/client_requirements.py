@@ -7,13 +7,18 @@ a requirement manually, in which case its ``evidence`` becomes the answer's ``re
 from collections.abc import Iterator
 from dataclasses import replace
 
+from planner.analysis.capacity.owned_licenses import is_licensed_for
 from planner.analysis.failures import FailureResult
 from planner.analysis.failures.effects import UNNOTICED
 from planner.analysis.requirements import AnsweredRequirement
 from planner.documents.acceptance.test_cases import choose_failover_tests
 from planner.documents.content.blocks import Block, Heading, Table, TableCell, make_trimmed_table
 from planner.documents.proposal.english.failure_summaries import survives_either_room
-from planner.documents.proposal.english.failures import describe_failure, describe_user_impact
+from planner.documents.proposal.english.failures import (
+    UNLICENSED,
+    describe_failure,
+    describe_user_impact,
+)
 from planner.documents.proposal.english.recovery import recovery_conditions
 from planner.documents.proposal.english.site_conditions import site_proviso
 from planner.documents.proposal.english.words import growth, sentence, short_date, titles
@@ -130,6 +135,8 @@ def _explain_answer(answered: AnsweredRequirement, facts: Facts) -> str:
         return _explain_growth(facts, is_met=answer.is_met)
     if requirement.measure == "supported":
         no_issues = "our review against Microsoft's requirements found no support issues"
+        if facts.is_certification_open:
+            no_issues += ", but the hardware's certification is still to be confirmed"
         return no_issues if answer.is_met else titles(facts, Level.UNSUPPORTED)
     return ANSWERS[requirement.measure or "", answer.is_met] + _site_conditions(answered, facts)
 
@@ -151,6 +158,8 @@ def _explain_failure(answered: AnsweredRequirement, failure: FailureResult, fact
     text += _site_conditions(answered, facts)
     if measure == "redundancy" and is_met and _depends_on_one_array(facts):
         text += ". This does not cover the loss of the entire storage"
+    if measure == "maintenance_failure" and is_met and not is_licensed_for(facts.plan, 2):
+        text += f", but {UNLICENSED}"
     if measure == "site_failure" and is_met and facts.site_loss and not facts.site_loss.fits:
         text += ", but the planned growth would require more capacity"
     return text

@@ -12,7 +12,7 @@ from planner.core.rooms import site_noun
 from planner.documents.content.blocks import DASH, Block, Heading, Strong, Table, TableCell, Text
 from planner.documents.proposal.english.failure_table import simulation_limits
 from planner.documents.proposal.english.failures import describe_line, describe_recovery
-from planner.documents.proposal.english.headroom import capacity
+from planner.documents.proposal.english.headroom import capacity, cpu_limit_note
 from planner.documents.proposal.english.measures import describe_scope
 from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.english.options import (
@@ -73,6 +73,8 @@ def comparison(proposal: Proposal, *, with_resilience: bool = True) -> Iterator[
     differing_rows = [row for row in rows if len(row.cells) > 1]
     common_rows = [row for row in rows if len(row.cells) == 1]
     yield _differences(proposal, [*differing_rows, *_cost_rows(proposal)])
+    if "cpu" in _limiting_resources(_compared_loads(list(proposal.facts.values()))):
+        yield Text(cpu_limit_note(proposal.best), "small", calculated="risks")
     yield from _warnings_and_risks(proposal)
     if with_resilience:
         headings = Heading("Common features", 30, "text"), Heading("Description", 70, "text")
@@ -236,16 +238,25 @@ def _memory(facts: Facts) -> str:
     return f"{format_rounded(sum(sizes))} GiB" if sizes and all(sizes) else ""
 
 
-def _loads(facts: Sequence[Facts]) -> Iterator[str]:
-    """Yield each option's load with one server down, for every resource that limits an option."""
+def _compared_loads(facts: Sequence[Facts]) -> list[ClusterLoad | None]:
     loads = [option.load_with(servers_down=1) for option in facts]
     if len({option.eased.capacity.growth for option in facts}) > 1 and not facts[0].states_volumes:
-        loads = [load and _today(load) for load in loads]  # Other growth would distort them.
-    limiting_resources = {
+        return [load and _today(load) for load in loads]  # Other growth would distort them.
+    return loads
+
+
+def _limiting_resources(loads: Sequence[ClusterLoad | None]) -> set[str]:
+    return {
         "cpu" if load.cpu and load.cpu.grown > load.memory.grown else "memory"
         for load in loads
         if load
     }
+
+
+def _loads(facts: Sequence[Facts]) -> Iterator[str]:
+    """Yield each option's load with one server down, for every resource that limits an option."""
+    loads = _compared_loads(facts)
+    limiting_resources = _limiting_resources(loads)
     for load in loads:
         parts = []
         if load and "memory" in limiting_resources:

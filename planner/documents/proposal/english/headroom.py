@@ -6,6 +6,7 @@ are unavailable at today's load, and its ``left_out`` VMs do not fit after the p
 
 from collections.abc import Iterator
 
+from planner.analysis.capacity.owned_licenses import is_licensed_for
 from planner.analysis.placement.site_loss import site_losses
 from planner.core.rooms import site_noun
 from planner.documents.content.blocks import Block, Figure, Text
@@ -35,30 +36,33 @@ def headroom(facts: Facts, accent: str) -> Iterator[Block]:
     when = " after growth" if any(facts.eased.capacity.growth) else ""
     legend = ("Current VMs", added, "Shortfall")
     alt = "Share of the available capacity that is allocated to VMs. " + " ".join(map(_alt, rows))
-    caption = " ".join(
-        filter(None, (capacity(facts), _cpu_limit_note(facts), _storage_note(facts)))
-    )
+    caption = " ".join(filter(None, (capacity(facts), cpu_limit_note(facts), _storage_note(facts))))
     yield Text(f"Capacity utilization{when}", "heading")
     yield Figure(capacity_picture(rows, legend, accent, alt), caption, alt=alt)
 
 
 def chart_rows(facts: Facts) -> list[CapacityRow]:
-    """Leave out two servers down if that neither fits nor is required."""
+    """Leave out two servers down if that is not required, and lacks capacity or licenses."""
     required = max(1, facts.plan.capacity.node_failures_to_tolerate)
     rows = []
     for load in facts.loads:
-        if load.runs_all_vms or load.down <= required or not facts.eases_guesses:
+        if _is_promised(load, facts) or load.down <= required or not facts.eases_guesses:
             rows.append(_row(STATES[load.down], load, facts))
     if site_load := load_after_site_loss(facts.eased):
         rows.append(_row(f"One {site_noun(facts.plan)} down", site_load, facts))
     return rows
 
 
+def _is_promised(load: ClusterLoad, facts: Facts) -> bool:
+    """Only the state with two servers down can go beyond what the licenses are counted for."""
+    return load.runs_all_vms and (load.down < 2 or is_licensed_for(facts.plan, load.down))
+
+
 def capacity(facts: Facts) -> str:
     """Say what the servers and the storage are large enough for, if their sizes are known."""
     sentences = []
     if facts.loads and facts.vm_count:
-        sentences += [_conclusion(facts), _site_conclusion(facts)]
+        sentences += [_conclusion(facts), _site_conclusion(facts), _raised_limit(facts)]
     sentences.append(storage_warning(facts))
     return " ".join(filter(None, sentences))
 
@@ -101,7 +105,9 @@ def _conclusion(facts: Facts) -> str:
     """Return a sentence on the worst state in which all VMs keep running."""
     if text := _cpu_shortage(facts):
         return text
-    tolerated_failures = max((load.down for load in facts.loads if load.runs_all_vms), default=None)
+    tolerated_failures = max(
+        (load.down for load in facts.loads if _is_promised(load, facts)), default=None
+    )
     workload = f"all VMs plus growth of {growth(facts)}" if facts.growth_percent else "all VMs"
     if tolerated_failures is None:
         opening = "The server does" if facts.servers == 1 else "The servers do"
@@ -123,10 +129,17 @@ def _conclusion(facts: Facts) -> str:
     return f"Every server must be online to run all VMs{period}."
 
 
-def _cpu_limit_note(facts: Facts) -> str:
+def _raised_limit(facts: Facts) -> str:
+    assumed, limit = (plan.capacity.vcpus_per_core_limit for plan in (facts.plan, facts.eased))
+    if not (assumed and limit and limit > assumed):
+        return ""
+    return f"This allows {limit:g} vCPUs per core, whereas we usually plan for {assumed:g}."
+
+
+def cpu_limit_note(facts: Facts) -> str:
     """Name the CPU limit, if the chart shows the CPU."""
     limit = facts.eased.capacity.vcpus_per_core_limit
-    if facts.loads[0].cpu is None or limit is None:
+    if not facts.loads or facts.loads[0].cpu is None or limit is None:
         return ""
     return (
         f"The CPU figures compare the allocated vCPUs with a limit of {limit:g} per core, and are "

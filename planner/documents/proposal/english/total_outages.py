@@ -16,6 +16,7 @@ from planner.documents.proposal.proposal import Proposal
 from planner.rules.expected_outages import is_expected_outage
 
 TITLE = "A single failure can stop all VMs"
+SECOND_CARD = "A second card for these connections would remove this risk"
 
 
 class TotalOutage(NamedTuple):
@@ -60,7 +61,10 @@ def _clauses_by_option(proposal: Proposal) -> Iterator[tuple[tuple[str, str], st
                 impact = describe_line(replace(line, is_worst=False), facts)
                 if line.is_worst:  # Other parts of this kind do less harm.
                     impact = f"{impact} in the worst case"
-                yield (cluster, f"if {describe_failure(line, facts)}, {impact}"), key
+                clause = f"if {describe_failure(line, facts)}, {impact}"
+                if line.card:
+                    clause = f"if a server's {line.card} card fails, {impact}. {SECOND_CARD}"
+                yield (cluster, clause), key
 
 
 def outage_warning(proposal: Proposal) -> tuple[Callout, ...]:
