@@ -48,6 +48,8 @@ class Outline:
     devices: Mapping[DevicePath, DeviceOutline]
     tasks: tuple[TaskOutline, ...]
     volumes: frozenset[str]
+    nics: int = 0  # the most that any node has
+    witness: str | None = None
 
 
 def outline(plan: Plan) -> Outline:
@@ -58,6 +60,8 @@ def outline(plan: Plan) -> Outline:
         devices=dict(_devices(plan)),
         tasks=tuple(_tasks(plan)) if plan.is_change else (),
         volumes=frozenset(volume.name for volume in plan.storage.volumes),
+        nics=max((len(node.nics) for node in plan.nodes), default=0),
+        witness=plan.quorum.witness.type,
     )
 
 

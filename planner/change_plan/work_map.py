@@ -5,7 +5,7 @@ stand for other work after a rename, or once Today includes the work that is alr
 """
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import product
 
 from planner.change_plan import work as kinds
@@ -13,12 +13,17 @@ from planner.change_plan.keys import is_repair_key
 from planner.change_plan.node_operations import DERIVED_FIELDS
 from planner.change_plan.outline import Outline, TaskOutline
 from planner.change_plan.work import CableArray
-from planner.core.device_ids import NOUNS, DevicePath, with_ids
+from planner.core.device_ids import DevicePath, with_ids
 from planner.core.grouping import by_key
-from planner.schema import StorageArray, Switch
 
-# The steps of a build that install all devices of a kind at once
-INSTALLING_STEPS = {"rack-storage": NOUNS[StorageArray], "connect-switches": NOUNS[Switch]}
+# The steps of a build that set up all parts of a kind at once
+BUILD_STEPS = {
+    "array": ("rack-storage",),
+    "switch": ("connect-switches",),
+    "volume": ("check-luns", "check-disks", "format-disks", "add-cluster-disks", "create-csvs"),
+    "nic": ("rename-nics",),
+    "witness": ("configure-quorum", "fail-witness"),
+}
 
 
 class WorkMap:
@@ -33,8 +38,8 @@ class WorkMap:
     ) -> None:
         self._old, self._new = old, new
         self._devices = {path: new.devices[successor] for path, successor in successors.items()}
-        added_paths = new.devices.keys() - successors.values()
-        self._added_ids = [new.devices[path].id for path in added_paths if path.is_new]
+        gains = _gains(old, new, new.devices.keys() - successors.values())
+        self._steps_with_more_work = {key for kind in gains for key in BUILD_STEPS[kind]}
         self._tasks: dict[str, TaskOutline | None] = dict.fromkeys(task.key for task in old.tasks)
         ids = {device.id: "removed" for device in old.devices.values()}
         ids |= {old.devices[path].id: device.id for path, device in self._devices.items()}
@@ -65,8 +70,8 @@ class WorkMap:
             if new is None or self._has_more_work(old, new):
                 return None
             return key.removesuffix(old.recorded_name) + new.recorded_name
-        if noun := INSTALLING_STEPS.get(key):
-            return None if any(noun in device_id for device_id in self._added_ids) else key
+        if key in self._steps_with_more_work:
+            return None
         # A build names devices in keys such as "expand-array:SAN01" and "fail-port:hv01/nic1".
         action, _, subject = key.partition(":")
         name, slash, part = subject.partition("/")
@@ -135,6 +140,18 @@ class WorkMap:
         added_volumes = self._new.volumes - self._old.volumes
         has_renamed_volumes = old.scope <= former_volumes and new.scope <= added_volumes
         return old.scope == new.scope or bool(old.scope & new.scope) or has_renamed_volumes
+
+
+def _gains(old: Outline, new: Outline, added_devices: Iterable[DevicePath]) -> Iterator[str]:
+    """Yield the kinds of parts that a build has gained."""
+    added_ids = " ".join(new.devices[path].id for path in added_devices if path.is_new)
+    yield from (noun for noun in ("array", "switch") if noun in added_ids)
+    if len(new.volumes) > len(old.volumes):
+        yield "volume"
+    if new.nics > old.nics:
+        yield "nic"
+    if old.witness and new.witness != old.witness:
+        yield "witness"
 
 
 def _stem(key: str) -> str:

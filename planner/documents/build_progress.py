@@ -24,6 +24,7 @@ from planner.documents.build_steps.added_steps import (
     ADDED_TO_MIGRATIONS,
     ADDED_TO_REPLACEMENTS,
     ONE_ENDING,
+    RESULT_FOR_EACH_ROUND,
 )
 from planner.documents.build_steps.beside_cluster import built_plan, replaces_cluster
 from planner.documents.build_steps.own_steps import logged_title
@@ -57,6 +58,7 @@ class Task:
     checks: str = ""
     is_in_change: bool = False
     former_key: str = ""
+    other_keys: tuple[str, ...] = ()  # as in ``AcceptanceTest``
     step: Step | None = None  # None for a test
 
     @property
@@ -243,6 +245,7 @@ def acceptance_progress(plan: Plan, attempts: Iterable[Attempt]) -> tuple[TaskGr
     plan = built_plan(plan)
     node_names = tuple(node.name for node in plan.nodes)
     attempts = list(attempts)
+    tested_by_node = {attempt.key for attempt in attempts if attempt.node}
     groups = []
     for title, tests in numbered_tests(plan):
         tasks = []
@@ -252,7 +255,10 @@ def acceptance_progress(plan: Plan, attempts: Iterable[Attempt]) -> tuple[TaskGr
             if len(rounds) > 1 and not nodes:
                 nodes = tuple(node for due in rounds.values() for node in due.nodes)
                 attempts += _for_each_round(test.key, rounds, attempts)
-            tasks.append(Task(test.number, test.key, test.title, "", nodes))
+            elif test.trials and not tested_by_node.isdisjoint((test.key, *test.other_keys)):
+                nodes = node_names  # The hosts were kept when that result was recorded.
+            task = Task(test.number, test.key, test.title, "", nodes, other_keys=test.other_keys)
+            tasks.append(task)
         groups.append(TaskGroup(title, tuple(tasks)))
     return _with_attempts(groups, attempts)
 
@@ -260,8 +266,9 @@ def acceptance_progress(plan: Plan, attempts: Iterable[Attempt]) -> tuple[TaskGr
 def _for_each_round(
     key: str, rounds: Mapping[str, Round], attempts: list[Attempt]
 ) -> list[Attempt]:
-    """Count a result that names no node for the first round, and for those that were completed."""
-    completed = {attempt.key for attempt in attempts if attempt.result == DONE}
+    """Count a result that names no node for the first round, and for those finished with it."""
+    earlier = (attempt for attempt in attempts if attempt.edition < RESULT_FOR_EACH_ROUND)
+    completed = {attempt.key for attempt in earlier if attempt.result == DONE}
     completed.add(next(iter(rounds)))
     nodes = [node for step in rounds if step in completed for node in rounds[step].nodes]
     without_node = [attempt for attempt in attempts if attempt.key == key and not attempt.node]
@@ -391,7 +398,8 @@ class TaskIndex:
         self._tasks: dict[tuple[bool, str], list[Task]] = {}
         for task in tasks:
             names = {plain_title(task.key), plain_title(task.title), _script_name(task.script)}
-            for name in filter(None, {*names, plain_title(task.former_key)}):
+            names.update(map(plain_title, (task.former_key, *task.other_keys)))
+            for name in filter(None, names):
                 self._tasks.setdefault((_is_test(task.number), name), []).append(task)
 
         # The start time of the first attempt, keyed by (task key, node).

@@ -1,6 +1,6 @@
 """The order in which the guided build leads through the steps."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from planner.documents.build_progress import Task
 from planner.documents.guided_steps import is_wave, repeated_for
@@ -9,8 +9,9 @@ from planner.documents.guided_steps import is_wave, repeated_for
 class Route:
     """The order of the work. The steps that all waves repeat are done within each wave."""
 
-    def __init__(self, tasks: Sequence[Task]) -> None:
+    def __init__(self, tasks: Sequence[Task], not_due: Collection[str] = ()) -> None:
         self.tasks = list(tasks)
+        self._not_due = not_due  # the numbers of the tests that wait for a later round
         all_steps = [task.step for task in tasks if task.step]
         self._waves: dict[str, list[Task]] = {}  # the open waves that repeat each step
         for task in tasks:
@@ -29,7 +30,8 @@ class Route:
         """Return the first open task after another, or else the first that was passed over."""
         start = self.tasks.index(after) + 1 if after else 0
         tasks = (*self.tasks[start:], *self.tasks[:start])
-        return next((task for task in tasks if task.is_pending and not self.wave_for(task)), None)
+        due = (task for task in tasks if task.is_pending and task.number not in self._not_due)
+        return next((task for task in due if not self.wave_for(task)), None)
 
     def wave_for(self, task: Task) -> Task | None:
         """Return the next wave that repeats a step."""

@@ -4,8 +4,9 @@ Every record of progress stores the edition of the steps that it was made for. W
 a step, raise ``EDITION`` and list the step with it.
 """
 
-EDITION = 2  # Version 1.6.0 and earlier recorded edition 0, and versions up to 1.8.0 edition 1.
+EDITION = 3  # Versions up to 1.6.0 recorded edition 0, up to 1.8.0 edition 1, and 1.9.0 edition 2.
 ONE_ENDING = 1  # the edition from which all migrations end with the same steps
+RESULT_FOR_EACH_ROUND = 3  # the edition from which a repeated test has a result for each node
 CREATE_NEW_VMS = "create-new-vms"
 HAND_OVER_CHANGE = "hand-over-change"
 

@@ -14,7 +14,7 @@ from planner.documents.build_progress import (
 )
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.content.steps import prose
-from planner.documents.guided_steps import Guide
+from planner.documents.guided_steps import Guide, due_in_later_rounds
 from planner.documents.step_route import Route
 from planner.documents.step_tables import lookups
 from planner.models import Action
@@ -33,7 +33,10 @@ def list_context(
     request: PageRequest, opened: OpenedPlan, groups: Sequence[TaskGroup], page_name: str
 ) -> tuple[dict[str, Any], Task | None]:
     """Return the context for the list, and the selected task unless all are done."""
-    route = Route([task for group in groups for task in group.tasks])
+    tasks = [task for group in groups for task in group.tasks]
+    route = Route(
+        tasks, due_in_later_rounds(opened.plan, (task for task in tasks if not task.step))
+    )
     after = route.find(request.GET.get("after"))
     task = route.find(request.GET.get("at")) or route.next_open(after)
     checked = set(_whole_steps(route, request.POST.getlist("done")))

@@ -52,7 +52,8 @@ def _design(job: Job) -> Mark:
     problems, counts = job.design.problems, job.row.counts
     if not counts["nodes"]:
         return Mark("current", "No nodes yet")
-    summary = f"{describe_design(job.row)}, {pluralize(job.design.vms, 'VM')}"
+    vms = pluralize(job.design.vms, "VM") if job.design.vms else "but no VMs yet"
+    summary = f"{describe_design(job.row)}, {vms}"
     steps = BEFORE_LAST if job.design.moves_from_hosts else WITH_QUESTIONS
     if unvisited := [step for step in first_run.unvisited(job.row) if step in steps]:
         summary = f"Not reviewed: {and_list(step.title for step in unvisited)}"

@@ -10,7 +10,8 @@ from planner.core.paths import change_part, part_at, with_value
 from planner.documents.acceptance.rounds import acceptance_rounds
 from planner.documents.build_progress import acceptance_progress, all_tasks
 from planner.documents.chapters.build_record import build_record
-from planner.documents.content.document_info import DocumentInfo
+from planner.documents.content.document_info import Attempt, DocumentInfo
+from planner.schema import Witness
 from planner.services.build_records import attempts, mark_tasks_complete
 from planner.services.clients.client_choice import ClientChange
 from planner.services.documents.metadata import document_info
@@ -331,6 +332,7 @@ def test_validation_does_not_open_on_a_former_clients_report(web, built, alice):
         (".lab.example.net", False),
         (".CORP.example.com", True),
         (".site.corp.example.com", True),
+        (".corp.example.com.", True),
         ("", True),
     ],
 )
@@ -379,8 +381,76 @@ def test_result_without_a_node_counts_for_the_rounds_that_were_run(team, alice):
     assert results_by_number(row)[number].places_with("done") == ["HV01"]
 
     complete_steps(row, alice)
+    assert results_by_number(row)[number].is_pending
 
+    row.step_records.update(edition=2)
     assert results_by_number(row)[number].is_done
+
+
+def test_tests_page_finishes_a_round_before_it_starts_the_next(web, team, alice):
+    plan = one_kept_host()
+    row = job_at("ordered", team, alice, plan)
+    first_round, _ = acceptance_rounds(plan).values()
+    page, shown = open_page(web, "plan-documents-tests", row), []
+
+    for _ in first_round.tests:
+        shown.append(page.response.context["selected"].task.number)
+        page = submit(page, page.texts("//form[@id='step-done']//button")[0])
+
+    assert shown == [test.number for test in first_round.tests]
+    assert page.tree.xpath("string(//select[@name='failed']/option[@selected])") == "HV02"
+
+
+def test_result_on_one_node_stays_there_if_the_hosts_are_no_longer_kept():
+    plan = one_kept_host()
+    test = next(test for test in repeated_tests(plan) if test.trials)
+    day = "2027-01-08T09:00:00"
+    result = Attempt(test.number, test.title, "", "HV01", day, day, "done", "", "", test.key)
+    retired = with_value(plan, "migration/hosts/*/becomes_node", None)
+
+    tests = [task for group in acceptance_progress(retired, [result]) for task in group.tasks]
+
+    assert [task.places_with("done") for task in tests if task.last] == [["HV01"]]
+
+
+def test_failure_stays_with_its_test_when_the_switches_are_sorted(web, built, alice):
+    test = next(test for test in results_by_number(built).values() if test.key == "power-off:lan-a")
+    page = open_page(web, "plan-documents-tests", built, at=test.number)
+    submit(page, "Record the failure", note=NOTE)
+
+    save(built, alice, lambda plan: replace(plan, switches=plan.switches[::-1]))
+
+    assert state_of(web, built, "Acceptance tests") == "attention"
+
+
+def with_another_volume(plan):
+    volumes = plan.storage.volumes
+    return with_value(plan, "storage/volumes", (*volumes, replace(volumes[-1], name="Extra")))
+
+
+def with_another_nic(plan):
+    nics = [replace(node.nics[0], name="Extra", switch=None, port=None) for node in plan.nodes]
+    pairs = zip(plan.nodes, nics, strict=True)
+    return replace(plan, nodes=tuple(replace(node, nics=(*node.nics, nic)) for node, nic in pairs))
+
+
+@pytest.mark.parametrize(
+    ("edit", "key"),
+    [
+        (with_another_volume, "format-disks"),
+        (with_another_nic, "rename-nics"),
+        (
+            lambda plan: with_value(plan, "quorum/witness", Witness(type="cloud")),
+            "configure-quorum",
+        ),
+    ],
+)
+def test_step_is_open_again_when_it_gains_work(web, built, alice, edit, key):
+    save(built, alice, edit)
+
+    is_done = {step.key: step.is_done for step in open_progress(web, built).steps}
+
+    assert (is_done[key], is_done["rack-servers"]) == (False, True)
 
 
 @pytest.mark.parametrize(
