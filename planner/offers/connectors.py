@@ -49,6 +49,12 @@ def connector(plan: Plan, medium: str | None, speed: float | None) -> str | None
     return CONNECTORS.get(medium, {}).get(speed)
 
 
+def fits(plug: str, socket: str | None) -> bool:
+    """Return whether a port takes a cable. One for a faster module also takes its predecessor."""
+    families = (("SFP+", "SFP28"), ("QSFP+", "QSFP28", "QSFP56"))
+    return plug == socket or any(plug in family and socket in family for family in families)
+
+
 def _may_use_10gbase_t(plan: Plan) -> bool:
     """Return whether the client's hardware or a named model decides between SFP+ and RJ45."""
     models = [port.model for node in plan.nodes for port in ports(node) if port.speed_gbps == 10]

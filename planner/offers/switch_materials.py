@@ -1,6 +1,5 @@
 """The switches in a bill of materials."""
 
-from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
@@ -8,9 +7,7 @@ from planner.analysis.connections.cable_counts import (
     CableKind,
     Purpose,
     cable_counts,
-    switch_port_counts,
 )
-from planner.analysis.connections.joining_links import CABLES_PER_LINK
 from planner.analysis.connections.port_overlap import port_overlap
 from planner.analysis.connections.switch_links import switch_links
 from planner.analysis.connections.switch_networks import (
@@ -24,11 +21,11 @@ from planner.core.hosted_arrays import physical_arrays
 from planner.core.link_speeds import suitable_model
 from planner.core.plan import Plan
 from planner.core.rooms import site_noun
-from planner.offers.connectors import RJ45, connector, port_type
+from planner.offers.connectors import connector, fits, port_type
 from planner.offers.materials import Material, join_details
-from planner.offers.omitted_links import omitted_links
 from planner.offers.pieces import priced_ports
 from planner.offers.schema import Piece
+from planner.offers.switch_sizes import ordered_size, port_counts
 from planner.schema import Switch
 
 MEDIA: dict[str | None, str] = {
@@ -80,14 +77,11 @@ def owned_switch_line(plan: Plan, line: Material, switch: Switch) -> Material:
 
 
 def _switch_details(plan: Plan, piece: Piece, switch: Switch) -> Iterator[str]:
-    counts = Counter(switch_port_counts(plan, switch))
-    for pair, kind in omitted_links(plan).items():
-        if switch.name in pair:
-            counts[CableKind(kind.purpose, None)] += CABLES_PER_LINK
+    counts = port_counts(plan, switch)
     if counts:
         yield _describe_ports(plan, counts, piece)
         if not switch.owned:
-            yield from _switch_connectors(plan, switch, counts)
+            yield from _switch_connectors(plan, switch)
     if switch.kind == "ethernet" and _has_mixed_speeds(counts):
         yield "speed configurable per port"
     if mtu := switch_mtu(plan, switch.name):
@@ -100,15 +94,19 @@ def _switch_details(plan: Plan, piece: Piece, switch: Switch) -> Iterator[str]:
         yield "redundant power supplies"
 
 
-def _switch_connectors(plan: Plan, switch: Switch, kinds: Iterable[CableKind]) -> Iterator[str]:
-    speeds = sorted({kind.speed_gbps for kind in kinds if kind.speed_gbps})
+def _switch_connectors(plan: Plan, switch: Switch) -> Iterator[str]:
+    size = ordered_size(plan, switch)
+    speeds = sorted(size.speeds, reverse=True) if size else []
     if switch.kind == "fibre_channel":
         yield f"{port_type(plan, switch.kind, None)} and licenses for the ports in use"
     elif speeds and not suitable_model(plan, switch):
-        yield port_type(plan, switch.kind, speeds[-1])
-        slowest, fastest = (connector(plan, switch.kind, speeds[end]) for end in (0, -1))
-        if slowest == RJ45 != fastest:
-            yield f"{RJ45} ports or transceivers for {gbps(speeds[0])}"
+        yield port_type(plan, switch.kind, speeds[0])
+        offered = [connector(plan, switch.kind, speeds[0])]
+        for speed in speeds[1:]:
+            plug = connector(plan, switch.kind, speed)
+            if plug and not any(fits(plug, socket) for socket in offered):
+                offered.append(plug)
+                yield f"{plug} ports or transceivers for {gbps(speed)}"
 
 
 def _unconnected_storage(plan: Plan, switch: Switch) -> Iterator[str]:

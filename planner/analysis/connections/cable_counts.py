@@ -26,6 +26,7 @@ Purpose = Literal[
     "site_link",  # between two switches in different sites
     "uplink",
     "bmc",
+    "management",  # from a BMC to a switch that is not in the plan
     "temporary",  # between a retired switch and a new one
 ]
 Medium = Literal["ethernet", "fibre_channel", "sas"]
@@ -110,7 +111,7 @@ def _cable_kind(plan: Plan, port: CabledPort) -> CableKind | None:
         return _adapter_cable_kind(plan, port, part)
     device = port.device
     if isinstance(device, Node):
-        return CableKind("bmc", "ethernet")
+        return CableKind("bmc" if port.switch else "management", "ethernet")
     if isinstance(device, StorageArray):
         if port.switch or _awaits_switches(plan, device):
             return CableKind("array", MEDIA.get(plan.type_of(device)))
