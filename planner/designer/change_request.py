@@ -108,6 +108,8 @@ def apply_request(plan: Plan, request: ChangeRequest, others: Sequence[Plan] = (
         change = planned_changes.replace_servers(
             change, others=others, checks_ports=not request.is_planned
         )
+        if "switches" in request.replace and not request.is_planned:
+            change = planned_changes.with_usual_ports(change)
     if request.add_nodes:
         change = planned_changes.add_nodes(change, request.add_nodes)
     if not request.is_planned and is_new_cluster(change) and any(array_port_clashes(change)):

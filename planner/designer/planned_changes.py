@@ -1,10 +1,12 @@
 """The usual changes to a running cluster. Each takes Today or a change, and returns a change."""
 
 from collections.abc import Callable, Collection, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from planner.analysis.connections.storage_paths import array_cables
+from planner.analysis.new_cluster import is_new_cluster
 from planner.core.baseline import existing_device
 from planner.core.faults import InputError
 from planner.core.labels import version_name
@@ -22,7 +24,8 @@ from planner.designer.new_cluster import follow_new_cluster
 from planner.designer.new_servers import with_new_servers
 from planner.designer.new_switches import with_independent_teams, with_new_switches, without_stacks
 from planner.designer.new_volumes import with_new_volumes
-from planner.designer.port_traffic import has_direct_nics
+from planner.designer.nic_cards import USUAL_NIC_PORTS, usual_nics
+from planner.designer.port_traffic import fits_one_table, has_direct_nics
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.capacity import resiliency_values
 from planner.designer.stages.inherited_settings import (
@@ -85,6 +88,19 @@ def replace_servers(
     if any(existing_device(plan, node) for node in plan.nodes):
         return with_usual_validation(start, with_supported_teams(plan, plan.windows_server))
     return follow_new_cluster(start, assume_changes(plan, with_current_settings(plan)), others)
+
+
+def with_usual_ports(plan: Plan) -> Plan:
+    """Give a new cluster on new switches the suggested layout instead of the old one's ports."""
+    is_free = is_new_cluster(plan) and not (replaceable_switches(plan) or has_direct_nics(plan))
+    has_one_lan = len(plan.virtual_switches) == 1 and fits_one_table(plan)
+    if not (is_free and has_one_lan and len(plan.nodes[0].nics) > USUAL_NIC_PORTS):
+        return plan
+    usual_gbps, _ = usual_nics(plan)[0]
+    if any((nic.speed_gbps or 0) > usual_gbps for nic in plan.nodes[0].nics):
+        return plan
+    laid_out = _with_answers(plan, nics=usual_nics(plan), ports=())
+    return assume_changes(plan, replace(laid_out, assumed=plan.assumed))
 
 
 def replace_array(plan: Plan) -> Plan:

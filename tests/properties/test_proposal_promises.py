@@ -6,22 +6,26 @@ A proposal simulates one of each group of identical components. These tests fail
 from dataclasses import replace
 from itertools import permutations
 
-from planner.analysis.failures import Component, simulate_failure
+from planner.analysis.capacity.owned_licenses import is_licensed_for
+from planner.analysis.failures import Component, failure_matrix, simulate_failure
 from planner.analysis.failures.components import components_of
-from planner.analysis.failures.effects import OUTAGE, RANKS, UNNOTICED
+from planner.analysis.failures.effects import OUTAGE, RANKS, UNKNOWN, UNNOTICED
 from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.analysis.placement.drain import drain_node
 from planner.core.assumptions import assumed_places, confirm
 from planner.core.guessed_hardware import assumes_client_feeds
 from planner.core.paths import with_value
 from planner.designer.quick_start import quick_start
+from planner.documents.chapters.resilience import worst_impact
+from planner.documents.chapters.summary_failures import worst_failures
 from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.failures import SUBJECTS
+from planner.documents.proposal.english.headroom import capacity
+from planner.documents.proposal.failures import SUBJECTS, outcome_of
 from planner.documents.proposal.preparation import prepare
 from planner.offers.clauses import Clause
 from planner.offers.stored_texts import clause_of
 from planner.schema import Requirement
-from tests.support.clusters import any_cluster, for_any_cluster
+from tests.support.clusters import any_answers, any_cluster, for_any_cluster
 from tests.support.offers import TODAY, offer_for
 
 REDUNDANT = ("connection", "switch", "power", "controller", "drive", "server")
@@ -75,7 +79,9 @@ def test_failure_table_is_never_milder_than_the_analysis(seed):
                 continue  # The table has no row for an array whose mirror takes over.
             assert row, result.parts
             stated = row.outcome
-            assert RANKS[stated.effect] >= RANKS[result.effect], result.parts
+            assert stated.harm >= outcome_of(result).harm, result.parts
+            if result.restarted and subject != "maintenance":
+                assert stated.restarted or stated.stops_vms or stated.cut_off or stated.is_open
             if result.effect == OUTAGE or result.stopped or result.cut_off:
                 assert not stated.is_survived or stated.stopped or stated.cut_off, result.parts
 
@@ -105,6 +111,41 @@ def test_requirement_is_decided_as_the_analysis_decides_it(seed):
         if is_met is not None:
             harmful = harmful_failures(plan, *SUBJECTS_BY_MEASURE[measure])
             assert is_met == (not harmful), (measure, harmful)
+
+
+def user_experience(result):
+    """Return what users notice, such that a worse failure has a larger value."""
+    loses_vms_or_data = loses_vms(result) or result.loses_data_volumes
+    return result.effect == OUTAGE, loses_vms_or_data, bool(result.restarted) or loses_vms_or_data
+
+
+@for_any_cluster(200)
+def test_build_plan_and_failures_page_sum_up_with_the_worst_row(seed):
+    plan = any_cluster(seed)
+    summary = worst_failures(plan)
+
+    for row in failure_matrix(plan).singles:
+        stated = summary[row.parts[0].kind]
+        if not (stated.is_undecided or row.loss.is_undecided):
+            assert user_experience(stated) >= user_experience(row.loss), row.parts
+        impact = worst_impact(plan, row.parts[0].kind)
+        assert impact == UNKNOWN or RANKS[impact] >= RANKS[row.loss.effect]
+
+
+@for_any_cluster(200)
+def test_promised_capacity_holds_for_every_option_at_one_limit(seed):
+    plans = {"A": any_cluster(seed), "B": any_cluster(seed, vms=any_answers(seed + 1)["vms"])}
+    proposal = prepare(offer_for(plans), plans, DocumentInfo(made_on=TODAY.isoformat())).proposal
+
+    limits = {facts.eased.capacity.vcpus_per_core_limit for facts in proposal.facts.values()}
+    assert len(limits - {None}) <= 1
+    for facts in proposal.facts.values():
+        text = capacity(facts)
+        down = 2 if "under maintenance" in text else int("even with one server down" in text)
+        if text.startswith("The servers have enough"):
+            load = facts.load_with(servers_down=down)
+            assert max(usage.grown for usage in (load.memory, load.cpu) if usage) <= 1
+            assert is_licensed_for(facts.plan, down) or down < 2
 
 
 def test_hardware_is_not_called_certified_if_the_version_is_not_set():

@@ -1,5 +1,6 @@
 """Replaces or removes hardware that is not certified or cannot run in the cluster."""
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
@@ -14,6 +15,7 @@ from planner.core.guessed_hardware import SIZES, guessed_topics
 from planner.core.kept_hosts import kept_node_names, with_hosts_retired
 from planner.core.known_hardware.processors import vendor_of
 from planner.core.known_hardware.tables import VENDOR_NAMES
+from planner.core.name_series import next_name
 from planner.core.paths import Names, map_parts, names_in, parts_at, with_value
 from planner.core.plan import Plan
 from planner.designer.change_request import ChangeRequest, apply_request
@@ -50,6 +52,10 @@ MIXED_VENDORS = "nodes.mixed-processor-makes"
 SERVER_RULES = (UNCERTIFIED, MIXED_VENDORS, "hardware.no-slat", "hardware.not-64-bit")
 SERVER_MODEL_FIELDS = ("vendor", "model", "firmware", "processor", "numa_nodes", "memory_gib")
 CARD_PORTS = ("nodes/*/nics/*", "nodes/*/hbas/*")
+# Any other name of a card may be its model, which must not pass to its successor.
+PLACE_OF_CARD = re.compile(
+    r"((hba )?card|(pcie )?slot|pcie|ocp|riser|mezzanine)? ?\d*", re.IGNORECASE
+)
 
 
 def _faulty_paths(faults: Sequence[Finding]) -> set[Names]:
@@ -300,9 +306,14 @@ def _replace_cards(faulty_paths: set[Names], plan: Plan) -> Outcome | None:
     if not faulty_cards:
         return None
     new_ports = {}
-    for ports in faulty_cards.values():
+    taken = {card_name for _, card_name in _ports_by_card(plan)}
+    new_names: dict[str, str] = {}
+    for (_, card_name), ports in faulty_cards.items():
+        if card_name not in new_names and not PLACE_OF_CARD.fullmatch(card_name):
+            new_names[card_name] = next_name("Card 0", {*taken, *new_names.values()})
         for port_path, port in ports.items():
-            new_ports[port_path] = to_buy(port, same_model=False)
+            card = port.card and new_names.get(card_name, card_name)
+            new_ports[port_path] = replace(to_buy(port, same_model=False), card=card)
     for pattern in CARD_PORTS:
         # This calls ``get(path, port)``, so all other ports stay as they are.
         plan = map_parts(plan, pattern, new_ports.get)

@@ -39,6 +39,7 @@ from planner.recommendation.remedies.layout import (
     with_live_migration_on,
 )
 from planner.recommendation.remedies.new_parts import NO_SLOT, server_change, to_buy
+from planner.recommendation.remedies.ordered_cards import with_cards_as_ordered
 from planner.recommendation.remedies.port_assignment import (
     Assignment,
     Port,
@@ -118,6 +119,10 @@ class Rewiring:
             new_plan, switch_notes = with_fast_switches(plan, new_plan)
         new_plan, renames = with_apt_port_names(plan, new_plan)
         change = self._describe(plan, new_plan)
+        new_plan, rewired_plan = with_cards_as_ordered(plan, new_plan), new_plan
+        if dropped := _cards_of(rewired_plan) - _cards_of(new_plan):
+            notice = f"Do not order {and_list(sorted(dropped))}, which no traffic needs any more."
+            change = replace(change, actions=(*change.actions, notice))
         change = replace(change, actions=(*renames, *change.actions))
         if switch_notes:
             title = f"{change.title}, with switches to match"
@@ -256,6 +261,10 @@ def fast_rewiring(plan: Plan, others: Sequence[Plan]) -> Rewiring | None:
         if draft and rewiring.rewire_nodes(plan, draft):
             return rewiring
     return None
+
+
+def _cards_of(plan: Plan) -> set[str]:
+    return {nic.card for node in plan.nodes for nic in node.nics if nic.card}
 
 
 def _is_slow(nic: Nic) -> bool:

@@ -121,7 +121,8 @@ def _add_space(volume_names: Collection[str], buy: Step, plan: Plan) -> Outcome 
 
     if outcome := buy(plan):
         plan, change = outcome
-        return plan, replace(change, actions=(*change.actions, *actions))
+        title = f"{title}, and {lower_first(change.title)}" if extensions else change.title
+        return plan, replace(change, title=title, actions=(*change.actions, *actions))
     if extensions:
         return plan, RecommendedChange("space", title, actions)
     return None

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
+from planner.core.added_parts import is_uncertified
 from planner.core.formatting import (
     TIMES,
     and_list,
@@ -232,7 +233,9 @@ def _port_changes(
     """Describe how the ports change in each of some identical servers."""
     old_counts = Counter(map(_port_text, old))
     new_counts = Counter(map(_port_text, new))
-    if old_counts != new_counts and _only_names_models(old, new):
+    if old_counts == new_counts and (rejected := _rejected_cards(old, new)):
+        yield f"Replace {and_list(rejected)} in {servers} with a certified model."
+    elif old_counts != new_counts and _only_names_models(old, new):
         models = dict.fromkeys(
             new_port.model
             for old_port, new_port in zip(old, new, strict=True)
@@ -245,14 +248,20 @@ def _port_changes(
         )
 
 
+def _rejected_cards(old: Sequence[Nic | Hba], new: Sequence[Nic | Hba]) -> list[str]:
+    """Return the uncertified cards whose ports go to a card that is yet to be chosen."""
+    unchosen = {port.name for port in new if port.certification is None and not port.model}
+    rejected = (port for port in old if is_uncertified(port) and port.name in unchosen)
+    return list(dict.fromkeys(port.card or port.name for port in rejected))
+
+
 def _only_names_models(old: Sequence[Nic | Hba], new: Sequence[Nic | Hba]) -> bool:
     """Return whether a change only fills in empty models. An uncertified card is replaced."""
     if len(old) != len(new):
         return False
     named_ports = []
     for old_port, new_port in zip(old, new, strict=True):
-        is_uncertified = old_port.certification and old_port.certification.status == "not_certified"
-        if old_port.model or is_uncertified:
+        if old_port.model or is_uncertified(old_port):
             named_ports.append(old_port)
         else:
             named_ports.append(replace(old_port, model=new_port.model))
