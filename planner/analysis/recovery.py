@@ -4,6 +4,7 @@ The recovery times of the methods are typical for about a hundred VMs. Only a te
 figures.
 """
 
+import math
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import NamedTuple
@@ -261,9 +262,9 @@ def _bandwidth_to(plan: Plan, target: str | None) -> float | None:
 
 
 def replication_mbps(changed_gib_per_day: float) -> float:
-    """Return the Mbit/s needed to replicate busy-hour changes, with headroom for other traffic."""
+    """Return the whole Mbit/s that replicate busy-hour changes, with room for other traffic."""
     megabits = changed_gib_per_day * GB_PER_GIB * 8000
-    return megabits * BUSY_SHARE / (BUSY_HOURS * 3600) / USABLE
+    return math.ceil(megabits * BUSY_SHARE / (BUSY_HOURS * 3600) / USABLE)
 
 
 def hours_to_copy(gib: float, mbps: float) -> float:

@@ -4,9 +4,9 @@ from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from planner.core.assumptions import assumed_fields, is_assumed
-from planner.core.formatting import and_list, choice, gib, number, storage_size
+from planner.core.formatting import and_list, choice, gib, join_names, number, storage_size
 from planner.core.grouping import common
-from planner.core.paths import names_in
+from planner.core.paths import names_in, values_at
 from planner.core.plan import Plan
 from planner.core.rename_detection import moved_paths
 from planner.core.value_changes import ValueChange, changes_at
@@ -32,6 +32,10 @@ FIGURES = {
     "storage/arrays/*/usable_gib": Figure("usable capacity", storage_size, storage_size),
     "nodes/*/drives/*/count": Figure("drives per node", number, number),
     "edition": Figure("the edition", _edition_name, _edition_name),
+}
+NODE_SIZES = {
+    "nodes/*/memory_gib": "memory",
+    "nodes/*/processor/cores_per_socket": "cores per socket",
 }
 # What to call the other values. The first row that names a step of the value's pattern applies.
 SUBJECTS = {
@@ -69,7 +73,9 @@ def describe_followed(before: Plan, after: Plan) -> str:
         subject = _subject_of(field)
         if field in FIGURES:
             figure_changes = list(field_changes)
-            if sentence := _quote_figure(FIGURES[field], figure_changes):
+            if sentence := _quote_figure(_figure_for(after, field, figure_changes), figure_changes):
+                if field in NODE_SIZES and _entered_size(before, after, field) is not None:
+                    sentence += ", so that the VMs still fit after a failure"
                 sentences.append(sentence)
             elif figure_changes:
                 changed_subjects.add(subject)
@@ -82,6 +88,33 @@ def describe_followed(before: Plan, after: Plan) -> str:
         verb = "also changed" if sentences else "changed"
         sentences.append(f"the {and_list(subjects)} {verb} to match")
     return " ".join(f"{sentence[0].upper()}{sentence[1:]}." for sentence in sentences)
+
+
+def _figure_for(plan: Plan, field: str, field_changes: list[ValueChange]) -> Figure:
+    """Name the nodes whose size has changed, unless all of them have that size now."""
+    figure = FIGURES[field]
+    if field not in NODE_SIZES or len(set(values_at(plan, field).values())) < 2:
+        return figure
+    names = join_names([change.names[1] for change in field_changes])
+    return figure._replace(subject=f"the {NODE_SIZES[field]} of {names}")
+
+
+def _entered_size(before: Plan, after: Plan, field: str) -> float | None:
+    """Return the size that an edit entered for some nodes, if the others have another one."""
+    changes = changes_at(before, after, field)
+    entered = (change for change in changes if not is_assumed(after, *change.names))
+    size: float | None = common(change.new for change in entered if change.old is not None)
+    return size if set(values_at(after, field).values()) != {size} else None
+
+
+def sizes_made_up_for(before: Plan, after: Plan) -> dict[str, float]:
+    """Return the entered sizes by pattern, if other nodes were resized to make up for them."""
+    sizes = {}
+    for field in NODE_SIZES:
+        size = _entered_size(before, after, field)
+        if size is not None and any(_assumed_changes(before, after, field, set())):
+            sizes[field] = size
+    return sizes
 
 
 def _quote_figure(figure: Figure, field_changes: list[ValueChange]) -> str | None:

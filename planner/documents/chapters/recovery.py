@@ -105,7 +105,7 @@ def _shared_links(groups: tuple[GroupRecovery, ...]) -> Iterator[str]:
         )
         needs = [member.needed_mbps for member in members if member.needed_mbps is not None]
         if len(needs) == len(members):
-            text += f" After that, they need {mbps(round(sum(needs)))} in total."
+            text += f" After that, they need {mbps(sum(needs))} in total."
         yield text
 
 
@@ -151,7 +151,7 @@ def _replicates_itself(recovery: GroupRecovery) -> bool:
 def _required_bandwidth(recovery: GroupRecovery) -> str:
     if _replicates_itself(recovery):
         return NOT_COPIED
-    return NOT_SET if recovery.needed_mbps is None else mbps(round(recovery.needed_mbps))
+    return NOT_SET if recovery.needed_mbps is None else mbps(recovery.needed_mbps)
 
 
 def _initial_replication(recovery: GroupRecovery) -> str:

@@ -29,6 +29,8 @@ _SECTION_OF_NODE_KEY = {
 }
 
 _PLATFORM_RULES = ("platform.", "lifecycle.")
+# The step and field of the findings that one choice in the wizard resolves for all nodes
+_WIZARD_CHOICES = {"subnets.iscsi-nics-in-one-subnet": ("storage", "subnets")}
 
 
 class PlanLinks:
@@ -79,6 +81,9 @@ class PlanLinks:
     def url(self, finding: Finding) -> str:
         if self._is_about_platform(finding):
             return self.url_of("", "windows_server")
+        if finding.rule.id in _WIZARD_CHOICES and not finding.missing:
+            step, field = _WIZARD_CHOICES[finding.rule.id]
+            return reverse("plan-wizard", args=[self.code, step], fragment=f"div_id_{field}")
         return self.url_of(finding.subject, finding.missing)
 
     def _is_about_platform(self, finding: Finding) -> bool:

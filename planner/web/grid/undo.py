@@ -17,7 +17,7 @@ from django.views.decorators.http import require_POST
 from planner.core.formatting import and_list, join_names
 from planner.core.plan import Plan
 from planner.core.subject_labels import position_text
-from planner.designer.followed import describe_followed
+from planner.designer.followed import describe_followed, sizes_made_up_for
 from planner.models import Plan as PlanRow, User
 from planner.services.clients.client_choice import ClientChange
 from planner.services.plans.alignment import offered_renames
@@ -61,6 +61,7 @@ CLIENT_CHANGED = {
 }
 REGROUPED = "Waves with progress or edits keep their VMs. Only the other VMs were regrouped."
 KEPT_VMS = "VMs whose wave has started stay in the plan, so they were not removed."
+UNLIKE_NODES = "The other nodes differ from the size that you entered."
 MAX_REASONS = 3  # maximum number of listed reasons why an undo failed
 
 
@@ -94,11 +95,15 @@ def message_done(
     """
     plan = plan or row.document
     has_earlier_revision = row.version > max(1, row.client_since)  # for the current client
+    has_unlike_nodes = False
     if has_earlier_revision and plan.assumed:
         before = plan_as_of(row, row.version - 1, plan)
+        has_unlike_nodes = bool(sizes_made_up_for(before, plan))
         if designer_changes := describe_followed(before, plan):
             message = f"{message.removesuffix('.')}. {designer_changes}"
     message_with_undo(request, row, with_changed_options(request, row, message), plan=plan)
+    if has_unlike_nodes:
+        messages.info(request, UNLIKE_NODES, extra_tags=f"resize {row.code} {row.version} Resize")
     if has_earlier_revision:
         for saved_row in (row, *saved_together(row, request.user)):
             _offer_held_back(request, saved_row)
