@@ -10,6 +10,6 @@ $disks = {
   $sizes -join '; '
 }
 Get-VM | Where-Object ReplicationMode -NotLike '*Replica' |
-  Select-Object Name, ComputerName, State, Generation, ProcessorCount,
+  Select-Object Name, ComputerName, State, Generation, Version, ProcessorCount,
     MemoryStartup, MemoryAssigned, @{ Name = 'Disks (GiB)'; Expression = $disks } |
   Export-Csv "$HOME\vms-$env:COMPUTERNAME.csv" -NoTypeInformation -Encoding UTF8

@@ -54,7 +54,13 @@ def test_vms_are_imported_with_disks_nics_and_checkpoints():
     assert (sql.key, sql.cluster, sql.used_gib) == ("11-22", "HVC", 41.5)
     assert sql.disks == (
         SourceDisk("Hard disk 1", 100, "dynamic", "vhdx", datastore="Volume1"),
-        SourceDisk("Hard disk 2", 1, "fixed", datastore="Volume1", shared=rf"{VOLUME}\quorum.vhds"),
+        SourceDisk(
+            "Hard disk 2",
+            1,
+            "fixed",
+            datastore="Volume1",
+            shared=rf"/hvc/{VOLUME}\quorum.vhds".lower(),
+        ),
     )
     assert sql.nics == (SourceNic("Network Adapter", "LAN", 20, "10.0.0.5"),)
     assert (web.power, web.traits) == ("suspended", ("snapshots",))

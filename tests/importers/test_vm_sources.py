@@ -64,6 +64,7 @@ def test_import_stores_the_source_and_the_hosts_of_its_cluster():
         traits=("vsan", "powered_off"),
         together=("disk quorum.vmdk", "rule Pair"),
         apart=("Spread",),
+        counted_files=("quorum.vmdk",),
     )
     processor = Processor(vendor="intel", model="Xeon Gold 6130", sockets=2, cores_per_socket=16)
     assert plan.migration.hosts == (

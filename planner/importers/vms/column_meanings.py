@@ -18,6 +18,7 @@ MEANINGS = {
     "memory_gib": "Memory",
     "assigned_memory_gib": "Assigned memory",
     "generation": "Generation",
+    "configuration_version": "Configuration version",
     "priority": "Startup priority",
     "anti_affinity": "Anti-affinity group",
     "guest_os": "Guest OS",

@@ -62,7 +62,8 @@ def as_vm(vm: SourceVm, name: str, context: PlanContext) -> Vm:
         anti_affinity=vm.anti_affinity or next(separating_rules, None),
         guest_os=vm.guest_os or None,
         disks=_disks(vm, context),
-        shares_disks=any(disk.shared for disk in vm.disks) or None,
+        shares_disks=bool(vm.shared_files or vm.attached_files) or None,
+        configuration_version=vm.configuration_version,
         nics=tuple(_nic(nic, position, context) for position, nic in enumerate(vm.nics, 1)),
         origin="physical" if "physical" in vm.traits else None,
     )

@@ -46,7 +46,7 @@ WORDS = {
         }
     ),
 }
-CHOICES = (*WORDS, "generation", "running", "template")
+CHOICES = (*WORDS, "generation", "configuration_version", "running", "template")
 
 
 def read_choice(key: str, text: str) -> Any:
@@ -56,6 +56,9 @@ def read_choice(key: str, text: str) -> Any:
     if key == "generation":
         match = re.fullmatch(r"[^0-9]*([12])(?:[.,]0+)?[^0-9]*", text)
         return int(match[1]) if match else None
+    if key == "configuration_version":
+        is_version = re.fullmatch(r"[1-9][0-9]{0,2}(?:[.,][0-9])?", text)
+        return float(text.replace(",", ".")) if is_version else None
     answer = text.casefold().removesuffix(".0")
     if answer in YES:
         return True

@@ -162,12 +162,14 @@ def _disks(
 ) -> list[dict[str, Any]]:
     volumes = columns.texts(row, "disks.volume")
     disk_count = max(len(sizes), len(names))
+    paths = columns.texts(row, DISK_NAMES)
     _note_unused(columns, row, disk_count)
     return [
         {
             "name": text_at(names, index),
             "size_gib": sizes[index] if index < len(sizes) else None,
             "volume": text_at(volumes, index if len(volumes) > 1 else 0),
+            "file": text_at(paths, index),
         }
         for index in range(disk_count)
     ]

@@ -3,7 +3,7 @@
 import re
 from bisect import insort
 from collections import defaultdict
-from collections.abc import Container, Sequence
+from collections.abc import Container, Iterable, Sequence
 from dataclasses import replace
 
 from planner.core.amounts import NOTHING, possible_values
@@ -63,10 +63,19 @@ def read_vm_headers(texts: Sequence[str], ignored: Container[int] = ()) -> list[
     headers = read_headers(usable, "Vm")
     if proxmox.is_resource_list(usable):
         headers = [proxmox.corrected_header(header) for header in headers]
+    if _is_from_get_vm(texts):  # In other lists, "Version" could be that of anything.
+        headers = [
+            replace(header, key="configuration_version") if header.text == "Version" else header
+            for header in headers
+        ]
     has_sizes = any(header.key == SIZES for header in headers)
     if has_sizes or not any(ABOUT_A_DISK.fullmatch(plain_header(text)) for text in texts):
         return headers
     return [replace(header, key=SIZES) if _is_bare_size(header) else header for header in headers]
+
+
+def _is_from_get_vm(headers: Iterable[str]) -> bool:
+    return {"ProcessorCount", "MemoryStartup"}.issubset(headers)
 
 
 def _is_bare_size(header: ColumnHeader) -> bool:
@@ -205,7 +214,7 @@ class ListLayout:
 
     @property
     def is_from_get_vm(self) -> bool:
-        return {"ProcessorCount", "MemoryStartup"} <= {header.text for header in self.headers}
+        return _is_from_get_vm(header.text for header in self.headers)
 
     def _find_host(self) -> None:
         if not self.places["name"]:

@@ -26,8 +26,11 @@ from planner.importers.vms.column_meanings import (
 )
 from planner.importers.vms.list_columns import ListColumns
 from planner.importers.vms.list_disks import has_vm_totals, is_empty_drive
+from planner.importers.vms.list_layout import DISK_FILE
 
 IS_EMPTY_DRIVE = "Drive without a virtual disk"
+IS_REPEATED_DISK = "Duplicate of an earlier row for this disk"
+DISK_PATH = re.compile(rf"(?=.*[\\/]){DISK_FILE.pattern}")
 # An empty cell, or dashes and quotation marks that mean "same as above".
 DITTO = re.compile(r"[-\"'\u2013\u2014\u201d\u3003]*")
 # The fields in which the rows of one VM agree, unless they are empty.
@@ -154,7 +157,8 @@ class _Grouping:
         vm = self._candidate(row)
         if reason := self._reason_left_out(row, vm):
             self.groups.append(RowGroup([row], reason))
-            if vm and reason == IS_EMPTY_DRIVE:  # The next row may still continue this VM.
+            # The next row may still continue this VM.
+            if vm and reason in (IS_EMPTY_DRIVE, IS_REPEATED_DISK):
                 self.by_number[row.number] = vm
         elif vm and self._is_disk_of(row, vm):
             # A repeated name could be another VM, unless the row follows directly and names a disk.
@@ -196,6 +200,8 @@ class _Grouping:
             return IS_TOTAL
         if vm and is_empty_drive(self.columns, row.cells) and row.cells != vm.rows[0].cells:
             return IS_EMPTY_DRIVE
+        if vm and row.disk_name in vm.disk_names and DISK_PATH.fullmatch(row.disk_name):
+            return IS_REPEATED_DISK
         if row.name and self.has_amounts and has_only_a_name(row.cells):
             return IS_ONLY_A_NAME
         return ""

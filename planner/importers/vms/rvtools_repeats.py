@@ -1,23 +1,13 @@
 """Finds what an RVTools export lists twice: after merging two exports, or during a backup."""
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
 from planner.importers.columns import Row, text_at
-from planner.importers.vms.joining import unique_key
-from planner.importers.vms.rvtools_vms import ColumnIndexes, Document
+from planner.importers.vms.rvtools_vms import ColumnIndexes
 
 Key = tuple[str, ...]  # a VM's ID or name, and then any vCenter
 SNAPSHOT_SUFFIX = re.compile(r"-\d{6}(?=\.vmdk$)")
-
-
-def mark_repeated_vms(vms: Iterable[Document]) -> None:
-    first_rows: dict[str, int] = {}
-    for vm in vms:
-        if (key := unique_key(vm)) and not vm.get("left_out"):
-            first_row = first_rows.setdefault(key, vm["row"])
-            if first_row != vm["row"]:
-                vm["left_out"] = f"Duplicate of row {first_row}"
 
 
 def without_repeats(rows: Sequence[Row], column: int | None) -> list[Row]:

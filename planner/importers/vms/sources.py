@@ -48,6 +48,7 @@ def _source_of(row: SourceVm, inventory: Inventory, host: str) -> VmSource:
         traits=(*row.traits, POWERED_OFF) if row.power == "off" else row.traits,
         together=row.ties,
         apart=row.apart,
+        counted_files=row.shared_files,
     )
 
 
@@ -56,11 +57,15 @@ def _completed(new: VmSource, old: VmSource, row: SourceVm, inventory: Inventory
     kept_traits: list[str]
     if VMWARE_TOOL in inventory.source or HYPER_V_TOOL in inventory.source:
         kept_traits = [trait for trait in old.traits if trait in inventory.unknown_traits]
-        if "shared_disk" in kept_traits:
-            new = replace(new, together=tuple(dict.fromkeys((*old.together, *new.together))))
+        keeps_ties = "shared_disk" in kept_traits
     else:  # No other format lists rules or migration issues.
         kept_traits = [trait for trait in old.traits if trait != POWERED_OFF or not row.power]
-        new = replace(new, inventory=old.inventory, together=old.together, apart=old.apart)
+        keeps_ties = True
+        new = replace(new, inventory=old.inventory, apart=old.apart)
+    if keeps_ties:
+        new = replace(new, together=tuple(dict.fromkeys((*old.together, *new.together))))
+        if not (row.shared_files or row.attached_files):
+            new = replace(new, counted_files=old.counted_files)
     return replace(
         new,
         host=new.host or old.host,
