@@ -20,12 +20,7 @@ from planner.change_plan.unset_values import (
     size_assumptions,
 )
 from planner.change_plan.upgrade_summary import is_in_place
-from planner.change_plan.vm_versions import (
-    MIN_VM_VERSION,
-    drops_old_versions,
-    knows_all_versions,
-    outdated_vms,
-)
+from planner.change_plan.vm_versions import drops_old_versions, knows_all_versions, outdated_vms
 from planner.change_plan.work import (
     AddDrives,
     AddNode,
@@ -44,7 +39,7 @@ from planner.core.labels import version_name
 from planner.core.paths import parts_at
 from planner.core.plan import Plan, at_least
 from planner.core.rooms import rooms_of
-from planner.core.vms import has_shared_disk
+from planner.core.vms import MIN_VM_VERSION, has_shared_disk
 from planner.schema.fields import Version
 
 ALL_VMS = "Get-VM -ComputerName (Get-ClusterNode).Name"

@@ -6,10 +6,9 @@ from planner.core.caching import once_per_plan
 from planner.core.guest_os import parse_guest_os
 from planner.core.plan import Plan, at_least
 from planner.core.unread_nodes import unread_nodes
-from planner.schema import Vm
+from planner.core.vms import is_outdated
 from planner.schema.fields import Version
 
-MIN_VM_VERSION = 8.0  # on Windows Server 2022 or later (fact VM-06)
 MIN_DYNAMIC_MODE_VERSION = 10.0  # for dynamic processor compatibility (fact CPU-11)
 
 # The versions whose VMs a host can take over with their configuration.
@@ -35,10 +34,6 @@ def can_import(plan: Plan) -> bool:
 def drops_old_versions(old: Version, new: Version) -> bool:
     """Return whether only the ``old`` Windows version runs VMs below ``MIN_VM_VERSION``."""
     return at_least(new, "2022") and not at_least(old, "2022")
-
-
-def is_outdated(vm: Vm) -> bool:
-    return (vm.configuration_version or MIN_VM_VERSION) < MIN_VM_VERSION
 
 
 def outdated_vms(today: Plan) -> tuple[str, ...]:

@@ -54,6 +54,7 @@ NOTABLE_RULES = (
     "licensing.guests-newer-than-license",
     "directory.single-dns-server",
     "vms.not-highly-available",
+    "vms.old-configuration-version",
     "hosting.vm-spans-numa-nodes",
     "nodes.unlike-memory",
 )

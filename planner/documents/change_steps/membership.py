@@ -5,7 +5,6 @@ from dataclasses import replace
 from itertools import pairwise
 
 from planner.analysis.network_atc import uses_network_atc
-from planner.change_plan.vm_versions import MIN_VM_VERSION
 from planner.change_plan.waits import removals_after_trial
 from planner.change_plan.work import (
     AddNode,
@@ -16,6 +15,7 @@ from planner.change_plan.work import (
 )
 from planner.core.formatting import and_list
 from planner.core.plan import Plan, at_least
+from planner.core.vms import MIN_VM_VERSION
 from planner.documents.build_steps.address_steps import host_address_steps
 from planner.documents.build_steps.handover import TRIAL_PERIOD, finish_upgrade
 from planner.documents.build_steps.hyper_v_settings import host_settings
