@@ -15,6 +15,7 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.open_questions import open_questions
 from planner.documents.pdf.child import typesetter
 from planner.documents.proposal.edits.passages import list_passages
+from planner.documents.proposal.edits.rewriting import apply_edits
 from planner.documents.proposal.english.basis import plan_questions
 from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.proposal.english.summary import why_now
@@ -269,7 +270,7 @@ def test_edited_passage_is_printed_as_typed():
 
     edited = prepared(date_style="month_first", edits=(Edit(replaces=passage.text, text=typed),))
 
-    assert typed in words(document(edited, INFO).sections)
+    assert typed in words(apply_edits(document(edited, INFO), edited.proposal).sections)
 
 
 def test_typed_date_does_not_protect_a_date_that_merely_contains_it():
