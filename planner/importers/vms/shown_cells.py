@@ -43,7 +43,7 @@ class ShownCells:
         if STYLES in archive.namelist():
             with archive.open(STYLES) as member:
                 self.formats = _number_formats(member)
-        self.percent_styles = {style for style, code in self.formats.items() if _is_percent(code)}
+        self.percent_styles = {style for style, code in self.formats.items() if is_percent(code)}
 
     def read(self, part: str) -> dict[tuple[int, int], str]:
         """Return the texts of these cells in a sheet, by zero-based row and column."""
@@ -54,7 +54,7 @@ class ShownCells:
 
     def format_texts(self, part: str) -> set[tuple[int, str]]:
         """Return each column with the texts, such as currency signs, that its formats add."""
-        by_style = {style: _added_text(code) for style, code in self.formats.items()}
+        by_style = {style: added_text(code) for style, code in self.formats.items()}
         texts: set[tuple[int, str]] = set()
         if any(by_style.values()):
             with self.archive.open(part) as member:
@@ -93,10 +93,14 @@ class ShownCells:
         if cell.get("s", "0") not in self.percent_styles:
             return ""
         try:
-            percent = round(float(value) * 100, 9)
+            return percent_text(float(value))
         except ValueError:  # calamine returns such a cell as text
             return ""
-        return f"{unambiguous_text(percent)}%" if abs(percent) < LARGEST else ""
+
+
+def percent_text(fraction: float) -> str:
+    percent = round(fraction * 100, 9)
+    return f"{unambiguous_text(percent)}%" if abs(percent) < LARGEST else ""
 
 
 def put_texts(
@@ -122,11 +126,11 @@ def _number_formats(member: IO[bytes]) -> dict[str, str]:
     }
 
 
-def _is_percent(code: str) -> bool:
+def is_percent(code: str) -> bool:
     return "%" in LITERAL.sub("", code).split(";")[0]
 
 
-def _added_text(code: str) -> str:
+def added_text(code: str) -> str:
     """Return what a format prints beside a positive number. A locale tells which dollar it is."""
     texts = []
     for sign, locale, quoted, bare_sign in CURRENCY_TEXT.findall(code.split(";")[0]):
