@@ -20,6 +20,7 @@ from planner.documents.acceptance.numbered import LETTER, numbered_tests
 from planner.documents.acceptance.rounds import Round, rounds_of
 from planner.documents.build_steps import BUILD_LETTER, BuildStage, Step
 from planner.documents.build_steps.added_steps import (
+    ADDED_BESIDE_HYPER_V,
     ADDED_TO_CHANGES,
     ADDED_TO_MIGRATIONS,
     ADDED_TO_REPLACEMENTS,
@@ -161,7 +162,10 @@ def stage_progress(
     if not plan.moves_from_hosts:
         return progress
     # Plans with kept hosts always had the steps that release the datastores.
-    return _without_late_additions(progress, {} if kept_hosts(plan) else ADDED_TO_MIGRATIONS)
+    added = {} if kept_hosts(plan) else ADDED_TO_MIGRATIONS
+    if plan.is_hyper_v_migration:
+        added = added | ADDED_BESIDE_HYPER_V
+    return _without_late_additions(progress, added)
 
 
 def _without_late_additions(

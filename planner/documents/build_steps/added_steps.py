@@ -14,3 +14,4 @@ HAND_OVER_CHANGE = "hand-over-change"
 ADDED_TO_MIGRATIONS = dict.fromkeys(("retire-vcenter", "detach-datastores", "unmap-datastores"), 1)
 ADDED_TO_REPLACEMENTS = {CREATE_NEW_VMS: 2}
 ADDED_TO_CHANGES = {HAND_OVER_CHANGE: 2}
+ADDED_BESIDE_HYPER_V = {"rehearse-instant-recovery": 3}  # for physical servers

@@ -328,6 +328,14 @@ def configure_commands(plan: Plan) -> Iterator[Commands]:
         )
 
 
+def eject_commands(groups: Sequence[Entry]) -> Iterator[str]:
+    """Yield the commands that empty the DVD drives of these VMs, on whichever node they run."""
+    names = [name for group in groups for name in texts(group["Names"])]
+    yield "$vms = Get-VM -ComputerName (Get-ClusterNode).Name"
+    eject = "$vms | Where-Object Name -EQ $name | Get-VMDvdDrive | Set-VMDvdDrive -Path $null"
+    yield from _for_vms(names, [eject])
+
+
 def _add_role(plan: Plan) -> str:
     add_role = "Add-ClusterVirtualMachineRole -VirtualMachine $name"
     return f"{add_role} -Name $name" if is_2008r2(plan) else add_role
@@ -351,8 +359,8 @@ def role_commands(plan: Plan, groups: Sequence[Entry]) -> Iterator[str]:
 
     clustered = [group for group in groups if group["HighlyAvailable"]]
     names = [name for group in clustered for name in texts(group["Names"])]
-    are_all_clustered = len(clustered) == len(groups)
-    if len(names) > MAX_NAMES and are_all_clustered and not is_2008r2(plan):
+    has_other_vms = len(clustered) < len(groups) or plan.moves_from_hosts or plan.baseline
+    if len(names) > MAX_NAMES and not has_other_vms and not is_2008r2(plan):
         vms_without_role = Code("(Get-VM | Where-Object { !$_.IsClustered }).Name")
         yield from _for_vms(vms_without_role, [_add_role(plan)])
     elif names:

@@ -1,6 +1,7 @@
 """What the guest systems, disks and firmware of the VMs mean for their conversion."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from planner.analysis.unnamed_vms import has_invented_name
 from planner.core.assumptions import is_assumed
@@ -15,7 +16,7 @@ from planner.core.guest_os import (
 from planner.core.host_ports import vm_switches
 from planner.core.labels import version_name
 from planner.core.plan import Plan, at_least
-from planner.core.vm_origins import has_only_physical, migrated_rows
+from planner.core.vm_origins import has_only_physical, migrated_rows, rows_of
 from planner.documents.build_steps.model import Step, once
 from planner.documents.build_steps.name_lists import MAX_NAMES, awaits_nodes
 from planner.documents.build_steps.tpm_certificates import STORE_NAME
@@ -25,12 +26,17 @@ from planner.documents.build_steps.vm_commands import (
 from planner.documents.build_steps.vm_data import vm_groups
 from planner.rules.checks.vms.vms import is_too_old_for_generation_2
 from planner.schema import Vm
-from planner.vm_moves.choices import source_platform, wanted_methods
+from planner.vm_moves.choices import has_foreign_disks, wanted_methods
 
 SOURCE_VLAN = (
     "If the original uses a different VLAN, keep that VLAN and make sure that the physical "
     "switches carry it."
 )
+
+
+def only_migrated(plan: Plan) -> Plan:
+    """Return the plan without its new VMs, which do not exist during the waves."""
+    return replace(plan, vms=migrated_rows(plan)) if rows_of(plan, "new") else plan
 
 
 def source_notes(plan: Plan) -> Iterator[str]:
@@ -50,7 +56,7 @@ def source_notes(plan: Plan) -> Iterator[str]:
         yield f"On {names}, enable the IDE drivers, or Windows may not start on Hyper-V."
     if old_windows_vms := _old_windows_names(plan):
         yield f"Install the latest Windows service pack on {old_windows_vms}."
-    if source_platform(plan) != "hyper_v" and possible_linux_vms(plan):
+    if has_foreign_disks(plan) and possible_linux_vms(plan):
         yield (
             "On Linux VMs, make sure that the initramfs includes the Hyper-V drivers hv_vmbus, "
             "hv_storvsc and hv_netvsc, and that the configuration does not depend on the names or "
@@ -173,7 +179,7 @@ def configure(plan: Plan, title: str, opening: str, notes: Sequence[str]) -> Ste
         title,
         "the VM's node",
         key="configure-migrated-vms",
-        how=(action, *configure_commands(plan), *notes),
+        how=(action, *configure_commands(only_migrated(plan)), *notes),
         expected=f"{expected}.",
     )
 
@@ -219,7 +225,7 @@ def _secure_boot_note(plan: Plan, linux_vms: Sequence[Vm]) -> Iterator[str]:
     template = "MicrosoftUEFICertificateAuthority"
     if not at_least(plan.oldest_version, "2016"):
         yield "If a Linux VM turns out to use UEFI, disable Secure Boot."
-    elif any(group.get("SecureBoot") == template for group in vm_groups(plan)):
+    elif any(group.get("SecureBoot") == template for group in vm_groups(only_migrated(plan))):
         yield "If another Linux VM turns out to use UEFI, give it the same Secure Boot template."
     else:
         yield f"If a Linux VM turns out to use UEFI, set its Secure Boot template to {template}."

@@ -4,7 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.analysis.capacity.licenses import windows_guests
-from planner.core.formatting import and_list
+from planner.analysis.waves import is_domain_controller
+from planner.core.formatting import and_list, join_names
 from planner.core.plan import Plan, at_least
 from planner.core.vm_origins import has_only_physical, rows_of, source_vm
 from planner.documents.build_steps.conversion import tools
@@ -13,6 +14,7 @@ from planner.documents.build_steps.conversion.notes import (
     converted_vm_notes,
     disk_notes,
     driver_note,
+    only_migrated,
     source_notes,
 )
 from planner.documents.build_steps.model import Step, once
@@ -82,9 +84,9 @@ def _convert(plan: Plan, methods: Sequence[Method]) -> Iterator[Step]:
     for method in methods:
         yield tools.transfer(plan, method)
     # A converted VM already has MAC addresses, so it gets its own note about them.
-    notes = [*special_settings(plan, without="StaticMac"), *converted_vm_notes(plan)]
+    notes = [*special_settings(only_migrated(plan), without="StaticMac"), *converted_vm_notes(plan)]
     yield configure(plan, "Configure the migrated VMs", "While each VM is off, set", notes)
-    yield from assign_gpus(plan)
+    yield from assign_gpus(only_migrated(plan))
     yield _cut_over(plan)
     if "wac" in methods:
         yield once(
@@ -105,7 +107,7 @@ def _shut_down(plan: Plan) -> Step:
             SOURCE,
             key="shut-down-source-vms",
             how=(
-                _stop_applications(plan),
+                *_stop_applications(plan),
                 "If a VM does not run on Hyper-V, uninstall its hypervisor's guest tools."
                 if source_platform(plan) != "hyper_v"
                 else "",
@@ -119,7 +121,7 @@ def _shut_down(plan: Plan) -> Step:
         # Windows Admin Center removes the tools in a later step, which then has this key.
         key="shut-down-source-vms" if "wac" in wanted_methods(plan) else REMOVE_TOOLS,
         how=(
-            _stop_applications(plan),
+            *_stop_applications(plan),
             "Uninstall VMware Tools before the conversion, because the uninstaller can fail "
             "on Hyper-V. Use the VM console, since the VM may lose its network connection.",
             "Shut down the guest OS.",
@@ -128,11 +130,19 @@ def _shut_down(plan: Plan) -> Step:
     )
 
 
-def _stop_applications(plan: Plan) -> str:
-    text = "In the downtime window, stop the applications."
-    if rows_of(plan, "physical"):
-        text += " Take each physical server's final backup now, because its agent must be running."
-    return text
+def _stop_applications(plan: Plan) -> Iterator[str | Caution]:
+    yield "In the downtime window, stop the applications."
+    servers = rows_of(plan, "physical")
+    if not servers:
+        return
+    names = join_names(vm.name for vm in servers if is_domain_controller(vm.name, vm.roles))
+    controllers = f"{names}, and on any other" if names else "any"
+    yield Caution(
+        f"On {controllers} physical domain controller, first run Stop-Service NTDS -Force, and "
+        "never start that service there again. Otherwise, its copy misses changes and stops "
+        "replicating (a USN rollback). It is safer to promote a new VM and demote the server."
+    )
+    yield "Take each physical server's final backup now, because its agent must be running."
 
 
 def _cut_over(plan: Plan) -> Step:
@@ -163,9 +173,9 @@ def _rebuild(plan: Plan) -> Iterator[Step]:
         ),
         expected="Each replacement VM starts, and its source VM is still running.",
     )
-    notes = list(special_settings(plan))
+    notes = list(special_settings(only_migrated(plan)))
     yield configure(plan, "Configure the replacement VMs", "Shut down each new VM, and set", notes)
-    yield from assign_gpus(plan)
+    yield from assign_gpus(only_migrated(plan))
     yield once(
         "Cut over to the cluster",
         GUEST,
@@ -190,6 +200,10 @@ def _verify(plan: Plan, methods: Sequence[Method]) -> Step:
             else "",
             "Have the testers check each application, and confirm that licenses are still "
             "activated.",
+            "If a physical server was a domain controller, check that repadmin /showrepl reports "
+            "no errors on its VM."
+            if rows_of(plan, "physical")
+            else "",
             _reactivation(plan),
             "" if "guest" in methods else ENCRYPT_AGAIN,
             "Add each VM to backup and monitoring. Run its first backup after the day's last wave.",

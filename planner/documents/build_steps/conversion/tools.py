@@ -17,7 +17,7 @@ from planner.documents.build_steps.conversion.notes import (
 from planner.documents.build_steps.model import Step, once
 from planner.documents.content.steps import Caution, Instruction
 from planner.schema.migration import Method
-from planner.vm_moves.choices import source_platform, wanted_methods
+from planner.vm_moves.choices import has_foreign_disks, wanted_methods
 
 TOOL = "the migration tool"
 KEEP_SOURCE = Caution("Keep the originals powered off after the transfer, and do not delete them.")
@@ -38,7 +38,7 @@ TITLES: dict[Method, str] = {
 def may_run_from_backup(plan: Plan, method: Method) -> bool:
     """Return whether a method may use Instant Recovery, which Veeam needs to change hypervisors."""
     if method == "backup":
-        return source_platform(plan) != "hyper_v"
+        return has_foreign_disks(plan)
     return method == "instant_recovery"
 
 
@@ -81,7 +81,7 @@ def set_up(plan: Plan, methods: Collection[Method]) -> Iterator[str]:
 
 def before_cutover(plan: Plan, methods: Collection[Method]) -> Iterator[Step]:
     if any(may_run_from_backup(plan, method) for method in methods):
-        is_converted = source_platform(plan) != "hyper_v"
+        is_converted = has_foreign_disks(plan)
         yield once(
             "Back up the VMs and rehearse the recovery",
             TOOL,
