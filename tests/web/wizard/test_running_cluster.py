@@ -366,3 +366,15 @@ def test_assessment_leads_to_the_recovery_groups_of_a_new_option(web, today):
     target = resolve(response.url)
     assert (target.url_name, target.kwargs["tab"]) == ("plan-requirements-tab", "recovery")
     assert target.kwargs["code"] != today.code
+
+
+def test_replication_is_planned_together_with_the_selection(web, today):
+    page = last_step(web, today)
+    assert page.tree.xpath("//form[@id=//button[@value='recovery']/@form]//*[@name='replace']")
+
+    choices = {"planned": "recovery", "replace": "array", "version": today.version}
+    target = resolve(web.post(reverse("plan-changes", args=[today.code]), choices).url)
+
+    option = PlanRow.objects.get(code=target.kwargs["code"]).document
+    assert target.kwargs["tab"] == "recovery"
+    assert option.storage.arrays != today.document.storage.arrays
