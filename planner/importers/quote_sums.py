@@ -4,16 +4,18 @@ A row may be a total under any label, a component of the bundle above it, or hid
 of these twice, or not at all, changes a cost without any sign.
 """
 
+import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import accumulate, combinations, groupby, takewhile
 from typing import Literal, NamedTuple
 
 from planner.core.grouping import by_key
 from planner.core.money import CURRENCY
-from planner.importers.quote_headers import TAX
+from planner.importers.quote_headers import DISCOUNT, NET, TAX
 from planner.importers.quotes import Columns, Quote, QuoteRow
 
 Kind = Literal["total", "bundle", "hidden", "remark", "price-unit", "discount"]
+SUBTOTAL = re.compile(r"\b(?:sub|zwischen|sous)", re.IGNORECASE)
 MAX_SEPARATE_DOUBTS = 8  # With more before one total, those of a kind stand or fall together.
 
 
@@ -47,6 +49,7 @@ def read_rows(
 ) -> tuple[list[QuoteRow], list[Doubt]]:
     """Return the rows, and the doubts that need ``answers``. Until then, those rows are out."""
     rows, questions = _priced_rows(quote, columns, answers)
+    _negate_discounts(rows)
     doubts = _find_totals(rows)
     doubts += _find_bundles(rows, _indexes(doubts))
     doubts += _find_hidden(rows, _indexes(doubts))
@@ -67,9 +70,10 @@ def read_rows(
             _leave_out(doubt)
     _mark_sections(rows)
     spread = set()  # These rows are dropped, so that nobody deducts them again.
+    quoted_cents = {row.index: row.cents for row in rows}
     for position, row in enumerate(rows):
         if not (row.quantity or row.is_hidden) and (
-            items := _discounted_items(rows[:position], row)
+            items := _discounted_items(rows[:position], row, quoted_cents)
         ):
             questions.append(Doubt("discount", [row]))
             if answers.get(questions[-1].key):
@@ -78,12 +82,23 @@ def read_rows(
     return [row for row in rows if row.index not in spread], questions
 
 
-def _discounted_items(above: Sequence[QuoteRow], discount: QuoteRow) -> list[QuoteRow]:
+def _negate_discounts(rows: Sequence[QuoteRow]) -> None:
+    """Read a row such as "Less discount" as a deduction, even without a minus sign."""
+    for row in rows:
+        if DISCOUNT.search(row.name) and not (row.quantity or row.is_total or NET.search(row.name)):
+            row.cents = -abs(row.cents)
+
+
+def _discounted_items(
+    above: Sequence[QuoteRow], discount: QuoteRow, quoted_cents: Mapping[int, int]
+) -> list[QuoteRow]:
     """Return the items that a row would reduce: its section's, unless a subtotal covers all."""
     items = [row for row in above if row.is_item]
     if discount.cents >= 0 or discount.is_total or not items:
         return []
-    if not (above[-1].is_total and above[-1].cents == sum(row.cents for row in items)):
+    totals = [row.cents for row in above if row.is_total and row.index > items[-1].index]
+    item_sums = {sum(row.cents for row in items), sum(quoted_cents[row.index] for row in items)}
+    if item_sums.isdisjoint(totals):
         items = [row for row in items if row.section == items[-1].section]
     return items if sum(row.cents for row in items) > -discount.cents else []
 
@@ -104,18 +119,24 @@ def unexplained_total(rows: Sequence[QuoteRow], subtotal: QuoteRow) -> QuoteRow 
 
     A discount explains nothing until it has been deducted from the items.
     """
+    footers = [
+        row for row in rows if row.index > subtotal.index and not (row.quantity or row.is_hidden)
+    ]
     sums = [subtotal.cents]
-    for row in rows:
-        if row.index <= subtotal.index or row.quantity or row.is_hidden:
-            continue
-        if not row.is_total:
-            sums.append(sums[-1] + max(row.cents, 0))
-        elif row.cents * 3 > subtotal.cents and row.cents not in sums:  # A tax is smaller.
+    discounted_cents = subtotal.cents
+    may_be_converted = not SUBTOTAL.search(subtotal.name)  # Only a final total is.
+    for row in footers:
+        is_large = row.cents > 0 and row.cents * 3 > discounted_cents  # A tax is smaller.
+        if row.cents in sums:
+            may_be_converted = may_be_converted or row.is_total
+        elif is_large and (row.is_total or row is footers[-1]):
             is_with_tax = row.cents > subtotal.cents and TAX.search(row.name)
-            if not (is_with_tax or CURRENCY.search(row.name)):
+            is_explained = is_with_tax or (may_be_converted and CURRENCY.search(row.name))
+            if not is_explained or discounted_cents < subtotal.cents:
                 return row
-        elif row.cents not in sums:
-            sums.append(sums[-1] + row.cents)
+        else:
+            sums.append(sums[-1] + max(row.cents, 0))
+            discounted_cents += min(row.cents, 0)
     return None
 
 

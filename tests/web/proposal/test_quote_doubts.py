@@ -421,3 +421,31 @@ def test_discount_that_was_spread_cannot_be_deducted_again(job):
     review.answer({question: "yes", f"row-{discount.index}": job.key("server")})
 
     assert review.costs == [720_000]
+
+
+@pytest.mark.parametrize(
+    "footer",
+    [
+        "Less discount|||5400\nAmount due|||21600",
+        "Discount 20%|||\nTotal (CAD)|||21600",
+        "Discount 20%|||\nYour price|||21600",
+        "Less discount|||2700\nVAT 20%|||4860\nTotal incl. VAT|||29160",
+        "Less discount|||18900\nTotal|||8100",
+    ],
+)
+def test_subtotal_is_not_confirmed_above_a_discount_in_any_form(job, footer):
+    review = job.for_server(f"{SERVERS}Subtotal|||27000\n{footer}")
+    review.answer(dict.fromkeys(review.questions, "no"))
+
+    assert "matches" not in review.lede
+
+
+def test_discounts_below_the_total_reduce_every_section(job):
+    items = "Server|1|30000|30000\nSubtotal|||30000\nArray|1|20000|20000\nSubtotal|||20000\n"
+    review = job.review(
+        f"{HEAD}{items}Total|||50000\nFreight|||100\nDiscount|||-4000\nRebate|||-1000"
+    )
+
+    review.answer({name: "yes" for name in review.questions if name.startswith("discount")})
+
+    assert [row.cents for row in review.form.items] == [2_700_000, 1_800_000]
