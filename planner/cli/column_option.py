@@ -26,6 +26,7 @@ KEYS = {
     "memory": "memory_gib",
     "assigned-memory": "assigned_memory_gib",
     "generation": "generation",
+    "configuration-version": "configuration_version",
     "startup-priority": "priority",
     "anti-affinity-group": "anti_affinity",
     "guest-os": "guest_os",

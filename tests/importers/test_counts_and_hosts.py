@@ -89,3 +89,13 @@ def test_unread_vms_under_a_host_header_still_get_their_warning():
     more = [["Host", "vCPU", "RAM (GB)"], ["Files", 2, 8]]
 
     assert read(workbook({"VMs": [["VM", "vCPU"], ["Mail", 2]], "More": more})).sheet_warnings
+
+
+@pytest.mark.parametrize(
+    ("name", "count"),
+    [("3 x Web", 3), ("RDS01-RDS04", 4), ("Web2 to Web4", 3), ("App (x5)", 5), ("SQL1 & SQL3", 2)],
+)
+def test_name_for_several_vms_counts_them(name, count):
+    assert read(f"Name,vCPUs\n{name},4").vm_count == count
+    assert read(f"Name,vCPUs,Quantity\n{name},4,1").vm_count == 1
+    assert read(f"Name,vCPUs,Instance UUID\n{name},4,5000-1").vm_count == 1

@@ -95,3 +95,11 @@ def test_separate_csv_files_are_joined_into_one_inventory():
     ]
 
     assert [len(each.disks) for each in read(*texts).machines] == [2, 1, 1]
+
+
+def test_repeated_rows_add_no_vm_or_disk():
+    doubled = {name: [*rows, *rows[1:]] for name, rows in SHEETS.items()}
+
+    once, twice = (read(workbook(sheets)).machines for sheets in (SHEETS, doubled))
+
+    assert [vm.disks for vm in twice if not vm.left_out] == [vm.disks for vm in once]

@@ -60,3 +60,12 @@ def test_overlapping_exports_in_one_workbook_repeat_no_vm_or_disk():
     assert sizes(machines) == [("FS1", 60), ("FS1", 100)]
     assert [vm.left_out for vm in machines[2:]] == ["Duplicate of row 2", "Duplicate of row 3"]
     assert [vm.remarks for vm in machines[:2]] == [(), ()]
+
+
+def test_disks_with_anonymized_paths_all_count():
+    info = [VINFO, ["FS1", "poweredOn", 2, 4096, 2, 0, "vm-1", "A"]]
+    disks = [["FS1", f"Disk {n}", n * 1024, "persistent", "xxx", "vm-1", "A"] for n in (1, 9)]
+
+    assert sizes(read(workbook({"vInfo": info, "vDisk": [VDISK, *disks]})).machines) == [
+        ("FS1", 10)
+    ]

@@ -6,11 +6,13 @@ import pytest
 
 import clusterwright
 from planner.core.vms import has_shared_disk
+from planner.importers.cluster_report import new_plan
 from planner.importers.vms.merge import merge_inventory
 from planner.importers.vms.selection import ImportChoices
 from planner.sizing.counted_vms import count_vms
 from planner.vm_moves.rows import planned_row, shared_files, used_gib
 from tests.importers.test_vm_exports import read
+from tests.support.cluster_reports import parsed, report_of
 from tests.support.workbooks import workbook
 
 HEADER = "Name,Cluster,Host,vCPUs,Memory (GiB),Path,Disk size (GiB)\n"
@@ -102,3 +104,56 @@ def test_import_gives_the_disk_of_a_removed_vm_to_its_partner():
     without_a = replace(first, plan=replace(first.plan, vms=first.plan.vms[1:]))
 
     assert disk_gib(imported(export, without_a).plan) == {"B": 3100}
+
+
+@pytest.mark.parametrize("drive", ["E:\\", "/dev/sda", r"C:\ClusterStorage\Volume1"])
+def test_drives_and_folders_are_no_shared_files(drive):
+    export = (
+        HEADER.replace("Path", "Disk name") + rows("A", drive, "", "H") + rows("B", drive, "", "H")
+    )
+
+    assert disk_gib(imported(export).plan) == {"A": 3100, "B": 3100}
+
+
+@pytest.mark.parametrize(("datastore", "b_gib"), [("san", 100), ("datastore1", 3100)])
+def test_vmware_path_names_one_disk_unless_its_datastore_is_local(datastore, b_gib):
+    path = f"[{datastore}] A/data.vmdk"
+
+    plan = imported(HEADER + rows("A", path, "C", "H1") + rows("B", path, "C", "H2")).plan
+
+    assert disk_gib(plan) == {"A": 3100, "B": b_gib}
+
+
+@pytest.mark.parametrize("has_history", [True, False])
+def test_list_with_only_one_of_the_vms_does_not_repeat_a_known_disk(has_history):
+    path = VHD_SET.replace(".vhds", ".vhdx")
+    merged = imported(HEADER + rows("A", path) + rows("B", path))
+
+    for name in "AB":
+        earlier = merged if has_history else replace(merged, import_history=())
+        merged = imported(HEADER + rows(name, path), earlier)
+
+    assert disk_gib(merged.plan) == {"A": 3100, "B": 100}
+
+
+def test_disk_that_a_user_left_with_one_vm_stays_there():
+    """Version 1.9.0 imported it for both VMs."""
+    older = imported(HEADER + rows("A", "data.vhds") + rows("B", "data.vhds"))
+    first, second = older.plan.vms
+    corrected = replace(older.plan, vms=(replace(first, disks=first.disks[:1]), second))
+
+    again = imported(HEADER + rows("A") + rows("B"), replace(older, plan=corrected))
+
+    assert disk_gib(again.plan) == {"A": 100, "B": 3100}
+
+
+def test_cluster_report_counts_a_vhd_set_once():
+    report = report_of(clusterwright.quick_start({"nodes": 2, "vms": "2 x 2/8/100"}))
+    for vm in (vm for node in report["nodes"] for vm in node["Get-VM"]):
+        own_disk = vm["Get-VMHardDiskDrive"][0]
+        vm["Get-VMHardDiskDrive"].append(own_disk | {"Path": VHD_SET, "Size": 3000 << 30})
+
+    plan = new_plan(parsed(report))
+
+    assert sorted(disk_gib(plan).values()) == [100, 3100]
+    assert [has_shared_disk(vm) for vm in plan.vms] == [True, True]

@@ -79,6 +79,7 @@ class Reading:
         self.counts = Counter[str](dict.fromkeys(TITLES, 0))
         self.section = ""  # the key in ``counts`` for the values that are being read
         self.planned_vms: list[Part] = self.plan["vms"]
+        self.vms_by_file: dict[str, set[str]] = {}  # empty if the report hides the file names
         # These map casefolded Windows names (IDs for networks) to names in the plan. NICs are also
         # keyed by node.
         self.networks: dict[str, str] = {}

@@ -22,6 +22,7 @@ from planner.importers.cluster_report.reading import (
     gib,
 )
 from planner.importers.cluster_report.report import Answers, Values
+from planner.importers.vms.shared_disks import file_key
 from planner.schema.fields import normalize_wwn
 
 FORMATS: dict[str | int, str] = {
@@ -54,6 +55,16 @@ class ReportedVm:
         return self.values.text("Name") or "VM"
 
 
+def vms_by_file(vms: Iterable[ReportedVm]) -> dict[str, set[str]]:
+    """Return the names of the VMs that use each disk file."""
+    names: dict[str, set[str]] = {}
+    for vm in vms:
+        for drive in vm.values.rows("Get-VMHardDiskDrive") or ():
+            if key := file_key(drive.text("Path") or "", "", "", vm.answers.name):
+                names.setdefault(key, set()).add(vm.name)
+    return names
+
+
 def read_vm_disks(reading: Reading, vm: Part, reported: ReportedVm, placement: Placement) -> None:
     drives = reported.values.rows("Get-VMHardDiskDrive")
     if drives is None:
@@ -72,6 +83,8 @@ def read_vm_disks(reading: Reading, vm: Part, reported: ReportedVm, placement: P
             disks.append(_pass_through_disk(reading, reported, number))
             continue
         file_path = drive.text("Path") or ""
+        if not _counts_with(reading, vm, reported, file_path) and len(vm["disks"]) < len(drives):
+            continue  # A plan that lists a shared disk with each of its VMs keeps doing so.
         volume = volume_of_path(reading, file_path)
         if file_path and is_local(file_path):
             if len(cluster_disks) == 1:  # The drive letter is that of the VM's cluster disk.
@@ -83,6 +96,15 @@ def read_vm_disks(reading: Reading, vm: Part, reported: ReportedVm, placement: P
     vm["disks"] = _merge_disks(vm["disks"], disks)
     if local_drives:
         _record_local_disks(reading, vm, reported, local_drives)
+
+
+def _counts_with(reading: Reading, vm: Part, reported: ReportedVm, file_path: str) -> bool:
+    """Record whether a disk is shared, and return whether this VM is the first that uses it."""
+    key = file_key(file_path, "", "", reported.answers.name)
+    names = reading.vms_by_file.get(key, {reported.name})
+    if reading.is_new and (len(names) > 1 or file_path.casefold().endswith(".vhds")):
+        vm["shares_disks"] = True
+    return reported.name == min(names)
 
 
 def _merge_disks(planned_disks: list[Part], reported_disks: list[Part]) -> list[Part]:

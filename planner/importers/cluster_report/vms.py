@@ -34,6 +34,7 @@ from planner.importers.cluster_report.vm_devices import (
     read_vm_disks,
     read_vm_hbas,
     read_vm_nics,
+    vms_by_file,
 )
 
 PRIORITIES = {3000: "high", 2000: "medium", 1000: "low", 0: "no_auto_start"}
@@ -56,6 +57,8 @@ def read_vms(reading: Reading) -> None:
         reading.remark(RemarkKind.UNREAD, "vms", "names", NO_NAMES, "", advice)
         return
     reported_vms = _reported_vms(reading)
+    if reading.report.has_vm_names:
+        reading.vms_by_file = vms_by_file(reported_vms.values())
     placement = read_placement(reading)
     names_by_entry = vm_names(reading.plan["vms"])
     entries: list[_Entry] = []

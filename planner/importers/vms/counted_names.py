@@ -9,6 +9,7 @@ RANGE = re.compile(
     r"(?P<last>\d{1,3})",
     re.IGNORECASE,
 )
+PAIR = re.compile(r"[/&+,]| and ", re.IGNORECASE)
 NUMBER = r"(?:[2-9]|[1-9]\d{1,2})"
 # "3 x App", "Workers (x10)" or "Kiosk (4 VMs)", but neither "Win11 x64" nor "Sage X3"
 QUANTITY = re.compile(
@@ -18,7 +19,11 @@ QUANTITY = re.compile(
 )
 
 
-def names_several_vms(name: str) -> bool:
+def vms_in_name(name: str) -> int:
+    """Return how many VMs a name describes."""
     if name_range := RANGE.fullmatch(name):
-        return int(name_range["first"]) < int(name_range["last"])
-    return QUANTITY.search(name) is not None
+        count = int(name_range["last"]) - int(name_range["first"]) + 1
+        between = name[name_range.end("first") : name_range.start("last")]
+        return max(1, min(count, 2) if PAIR.search(between) else count)
+    quantity = QUANTITY.search(name)
+    return int("".join(filter(str.isdecimal, quantity[0]))) if quantity else 1

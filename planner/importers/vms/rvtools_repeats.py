@@ -10,11 +10,12 @@ Key = tuple[str, ...]  # a VM's ID or name, and then any vCenter
 SNAPSHOT_SUFFIX = re.compile(r"-\d{6}(?=\.vmdk$)")
 
 
-def without_repeats(rows: Sequence[Row], column: int | None) -> list[Row]:
-    """Return the first of a VM's rows for each value of the column that identifies them."""
-    distinct: dict[str | int, Row] = {}
+def without_repeats(rows: Sequence[Row], columns: Sequence[int | None]) -> list[Row]:
+    """Return the first of a VM's rows for each value of the columns that identify them."""
+    distinct: dict[Key | int, Row] = {}
     for position, row in enumerate(rows):
-        distinct.setdefault(text_at(row, column) or position, row)
+        values = tuple(text_at(row, column) for column in columns)
+        distinct.setdefault(values if values[0] else position, row)
     return list(distinct.values())
 
 

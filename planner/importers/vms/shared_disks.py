@@ -2,24 +2,29 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from planner.core.formatting import join_names
 from planner.importers.vms.inventory import SourceVm
+from planner.importers.vms.list_layout import DISK_FILE
 from planner.importers.vms.sheet_roles import Document
 
-CLUSTER_PATH = re.compile(r"[a-z]:\\clusterstorage\\", re.IGNORECASE)
-LOCAL_PATH = re.compile(r"[a-z]:\\|\[.+\]|/", re.IGNORECASE)
+# A cluster volume, or a VMware datastore whose name does not suggest a host's own disks
+CLUSTER_PATH = re.compile(r"[a-z]:\\clusterstorage\\|\[(?!datastore1\b|[^\]]*local)")
+LOCAL_PATH = re.compile(r"[a-z]:\\|\[|/")
 
 
 def file_key(path: str, site: str, cluster: str, host: str) -> str:
     """Return what identifies a disk's file, or "" if equal paths could be different files."""
+    path = path.casefold()
+    if not DISK_FILE.fullmatch(path):
+        return ""
     if path.startswith("\\\\"):
-        return path.casefold()
+        return path
     if CLUSTER_PATH.match(path):
         return f"{site}/{cluster}/{path}".casefold()
-    if LOCAL_PATH.match(path) and (host or path.casefold().endswith(".vhds")):
+    if LOCAL_PATH.match(path) and (host or path.endswith(".vhds")):
         return f"{site}/{host}/{path}".casefold()
     return ""
 
@@ -33,9 +38,19 @@ def mark_shared_disks(vms: Sequence[Document]) -> None:
                 names_by_file[disk["file"]].add(vm["name"].casefold())
     for vm in vms:
         for disk in vm.get("disks", ()):
-            file = disk.pop("file", "")
+            file = disk.get("file", "")
             if len(names_by_file[file]) > 1 or file.endswith(".vhds"):
                 disk["shared"] = file
+
+
+def with_known_sharing(vm: SourceVm, shared_files: Container[str]) -> SourceVm:
+    """Mark the disks that an earlier import has found to be shared."""
+    if not any(disk.file in shared_files for disk in vm.disks):
+        return vm
+    disks = (
+        replace(disk, shared=disk.file) if disk.file in shared_files else disk for disk in vm.disks
+    )
+    return replace(vm, disks=tuple(disks))
 
 
 def holders_among(vms: Iterable[SourceVm]) -> dict[str, SourceVm]:
