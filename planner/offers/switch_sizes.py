@@ -12,7 +12,7 @@ from planner.analysis.connections.switch_networks import linked_groups
 from planner.core.baseline import is_client_hardware
 from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
-from planner.core.link_speeds import ports_on, suitable_model
+from planner.core.link_speeds import ports_on
 from planner.core.plan import Plan
 from planner.offers.omitted_links import omitted_links
 from planner.schema import Switch
@@ -34,14 +34,17 @@ def port_counts(plan: Plan, switch: Switch) -> Counter[CableKind]:
     return counts
 
 
-def own_size(plan: Plan, switch: Switch) -> SwitchSize | None:
+def least_size(plan: Plan, switch: Switch, spare_ports: int = 0) -> SwitchSize | None:
     """Return what a switch needs for its own cables, or None if no node uses it."""
     if not ports_on(plan, switch):
         return None
-    needed = port_counts(plan, switch).total()
-    if switch.uplink_cables is None and switch.kind != "fibre_channel":
-        needed += 1
+    needed = port_counts(plan, switch).total() + spare_ports
     return SwitchSize(_standard_port_count(needed), frozenset(filter(None, _speeds(plan, switch))))
+
+
+def own_size(plan: Plan, switch: Switch) -> SwitchSize | None:
+    """Keep a port free for an uplink, unless the switch has one."""
+    return least_size(plan, switch, spare_ports=0 if switch.uplink_cables else 1)
 
 
 def ordered_size(plan: Plan, switch: Switch) -> SwitchSize | None:
@@ -73,12 +76,9 @@ def _partners(plan: Plan) -> dict[str, Switch]:
         neighbors = frozenset(other.name for other in linked if other.site == switch.site)
         return switch.kind, site, neighbors if len(neighbors) > 1 else None
 
-    def is_chosen(switch: Switch) -> bool:
-        return is_client_hardware(plan, switch) or bool(suitable_model(plan, switch))
-
-    partners = {}
+    partners: dict[str, Switch] = {}
     for switches in by_key((role(switch), switch) for switch in plan.switches).values():
-        if len(switches) == 2 and not any(map(is_chosen, switches)):
+        if len(switches) == 2 and not any(is_client_hardware(plan, each) for each in switches):
             first, second = switches
             partners |= {first.name: second, second.name: first}
     return partners

@@ -123,7 +123,10 @@ def test_fabric_that_spans_sites_without_links_gets_two_cables_per_fabric():
 def test_every_server_gets_a_bmc_cable():
     found = lines(plan_named("answers:2019-sas"), "cable")
 
-    assert (4, "1 Gbit/s, RJ45 Cat 6, ____ m, from a server's BMC to a switch") in found
+    assert (
+        4,
+        "1 Gbit/s, RJ45 Cat 6, ____ m, from a server's BMC to the client's management switch",
+    ) in found
 
 
 def test_direct_cables_are_counted_once_and_ask_nothing_of_the_switches():

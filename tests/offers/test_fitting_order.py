@@ -20,6 +20,7 @@ from planner.recommendation.remedies.new_cluster import replace_cluster
 from planner.rules import check
 from planner.schema import Certification
 from planner.web.wizard.hardware_changes import describe_hardware
+from planner.web.wizard.passed_checks import of_networking
 from tests.support.offers import offer_for
 from tests.support.order_fit import misfits, unused_cards
 
@@ -174,6 +175,7 @@ def test_storage_path_over_a_link_that_nobody_entered_does_not_pass():
         linked = change_part(linked, f"switches/{storage_switch}", connected_to=(lan_switch,))
 
     assert (bool(asked(plan)), bool(asked(moved)), bool(asked(linked))) == (False, True, False)
+    assert not any("paths to the array" in text for text in of_networking(check(moved)))
 
 
 @pytest.mark.parametrize(
@@ -192,3 +194,15 @@ def test_accepted_switch_stays_on_the_order_list_if_its_cables_fit(cards, stands
 
     assert (small in [line.piece.inside for line in sale.materials if line.piece]) == stands
     assert (list(sale.differences()) == []) == stands
+
+
+def test_switch_without_an_uplink_keeps_a_spare_port():
+    plan = quick_start({"nodes": 6, "storage": "FC"})
+
+    sizes = {
+        piece.inside[0]
+        for piece in pieces(plan)
+        if piece.type == "fibre_channel" and piece.kind == "switch"
+    }
+
+    assert sizes == {"24 ports"}

@@ -31,7 +31,7 @@ def test_every_cable_has_a_speed_connector_and_length_or_a_blank():
         (4, "25 Gbit/s, SFP28 DAC or AOC, ____ m, from the storage to a switch"),
         (2, "25 Gbit/s, SFP28 DAC or AOC, ____ m, between two switches"),
         (2, "____ Gbit/s, connector ____, ____ m, from a switch to the client's network"),
-        (3, "1 Gbit/s, RJ45 Cat 6, ____ m, from a server's BMC to a switch"),
+        (3, "1 Gbit/s, RJ45 Cat 6, ____ m, from a server's BMC to the client's management switch"),
     ]
 
 

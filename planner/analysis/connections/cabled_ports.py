@@ -44,7 +44,8 @@ class CabledPort:
 
     def ends_at(self, switch: Switch) -> bool:
         """Return whether either end of the port's cable is on a switch."""
-        return self.device is switch or (self.switch or "").casefold() == switch.name.casefold()
+        is_own_port = isinstance(self.device, Switch) and self.device.name == switch.name
+        return is_own_port or (self.switch or "").casefold() == switch.name.casefold()
 
 
 @once_per_plan
