@@ -5,7 +5,7 @@ figures.
 """
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
@@ -173,6 +173,11 @@ def first_copy_hours(plan: Plan) -> float | None:
     return max(hours_by_site.values(), default=None)
 
 
+def shared_mbps(groups: Iterable[GroupRecovery]) -> float:
+    """Return the bandwidth for groups on one link, which is rounded only once."""
+    return replication_mbps(sum(member.group.changed_gib_per_day or 0 for member in groups))
+
+
 def slow_links(plan: Plan) -> Iterator[SlowLink]:
     """Yield each link that cannot carry the changes of all groups with its target."""
     groups_by_target: dict[str, list[GroupRecovery]] = {}
@@ -180,7 +185,7 @@ def slow_links(plan: Plan) -> Iterator[SlowLink]:
         if recovery.needed_mbps is not None and recovery.line_mbps:
             groups_by_target.setdefault(recovery.site_key, []).append(recovery)
     for groups in groups_by_target.values():
-        needed_mbps = sum(recovery.needed_mbps or 0 for recovery in groups)
+        needed_mbps = shared_mbps(groups)
         link_mbps = max(recovery.line_mbps or 0 for recovery in groups)
         if needed_mbps > link_mbps:
             yield SlowLink(groups, needed_mbps, link_mbps)

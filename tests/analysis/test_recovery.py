@@ -8,6 +8,7 @@ from planner.analysis.recovery import (
     hours_to_copy,
     recovery_groups,
     replication_mbps,
+    slow_links,
     vms_without_group,
 )
 from planner.schema import Operations, RecoveryGroup, SiteLink
@@ -27,7 +28,7 @@ def test_copying_8_tb_at_500_mbps_takes_51_hours():
 
 
 def test_replication_bandwidth_includes_peak_and_traffic_headroom():
-    assert round(replication_mbps(160 * GB)) == 38
+    assert replication_mbps(160 * GB) == 39  # 38.1, rounded up
 
 
 @pytest.mark.parametrize(
@@ -111,3 +112,13 @@ def test_first_copies_share_the_link_however_their_site_is_spelled():
     hours = first_copy_hours(a_plan(vms=vms, recovery=groups))
 
     assert hours == pytest.approx(hours_to_copy(200, 100))
+
+
+def test_groups_on_one_link_are_rounded_together():
+    plan = a_plan(vms=tuple(a_vm(name=name, disks=(a_vm_disk(size_gib=120),)) for name in "ABC"))
+    values = {"method": "hyper_v_replica", "line_mbps": 10, "changed_gib_per_day": 12.3}
+    groups = tuple(RecoveryGroup(name=name, vms=(name,), **values) for name in "ABC")
+    plan = replace(plan, recovery=groups)
+
+    assert [group.needed_mbps for group in recovery_groups(plan)] == [4, 4, 4]
+    assert list(slow_links(plan)) == []

@@ -69,3 +69,12 @@ def test_workbook_rounds_as_the_proposal_does(plans):
 @pytest.mark.django_db
 def test_new_offer_rounds_to_its_currency(team, plans):
     assert replace(new_offer(team=team, plans=plans), currency="KRW").smallest_unit == 100
+
+
+def test_marked_up_unit_price_is_whole_and_makes_its_line_total(plans):
+    offer = in_yen(plans, rounding="currency")
+    offer = replace(offer, prices=(replace(offer.prices[0], unit_price_cents=13_827_072),))
+
+    line = price_lines(offer)[0]
+
+    assert (line.unit_price_cents, line.cents("A")) == (13_827_100, 13_827_100 * line.quantity("A"))

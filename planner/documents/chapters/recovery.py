@@ -9,6 +9,7 @@ from planner.analysis.recovery import (
     GroupRecovery,
     duration,
     recovery_groups,
+    shared_mbps,
     unprotected_dependencies,
     vms_without_group,
 )
@@ -103,9 +104,8 @@ def _shared_links(groups: tuple[GroupRecovery, ...]) -> Iterator[str]:
             f"If the groups share one {mbps(speed)} link, "
             f"their initial replication takes about {duration(hours * 60)}."
         )
-        needs = [member.needed_mbps for member in members if member.needed_mbps is not None]
-        if len(needs) == len(members):
-            text += f" After that, they need {mbps(sum(needs))} in total."
+        if all(member.needed_mbps is not None for member in members):
+            text += f" After that, they need {mbps(shared_mbps(members))} in total."
         yield text
 
 
