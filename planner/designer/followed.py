@@ -100,11 +100,16 @@ def _figure_for(plan: Plan, field: str, field_changes: list[ValueChange]) -> Fig
 
 
 def _entered_size(before: Plan, after: Plan, field: str) -> float | None:
-    """Return the size that an edit entered for some nodes, if the others have another one."""
-    changes = changes_at(before, after, field)
+    """Return the size that an edit entered for some nodes, if the others grew to another one."""
+    changes = list(changes_at(before, after, field))
     entered = (change for change in changes if not is_assumed(after, *change.names))
     size: float | None = common(change.new for change in entered if change.old is not None)
-    return size if set(values_at(after, field).values()) != {size} else None
+    has_grown = any(
+        change.old and change.new and change.new > change.old
+        for change in changes
+        if is_assumed(after, *change.names)
+    )
+    return size if has_grown and set(values_at(after, field).values()) != {size} else None
 
 
 def sizes_made_up_for(before: Plan, after: Plan) -> dict[str, float]:

@@ -123,6 +123,9 @@ class Rewiring:
         if dropped := _cards_of(rewired_plan) - _cards_of(new_plan):
             notice = f"Do not order {and_list(sorted(dropped))}, which no traffic needs any more."
             change = replace(change, actions=(*change.actions, notice))
+        if widened := _cards_with_more_ports(rewired_plan, new_plan):
+            notice = f"The order has {and_list(widened)} in the next usual size, with a spare port."
+            change = replace(change, actions=(*change.actions, notice))
         change = replace(change, actions=(*renames, *change.actions))
         if switch_notes:
             title = f"{change.title}, with switches to match"
@@ -261,6 +264,12 @@ def fast_rewiring(plan: Plan, others: Sequence[Plan]) -> Rewiring | None:
         if draft and rewiring.rewire_nodes(plan, draft):
             return rewiring
     return None
+
+
+def _cards_with_more_ports(before: Plan, after: Plan) -> list[str]:
+    names = {nic.name for node in before.nodes for nic in node.nics}
+    added = (nic for node in after.nodes for nic in node.nics if nic.name not in names)
+    return sorted({nic.card for nic in added if nic.card})
 
 
 def _cards_of(plan: Plan) -> set[str]:
