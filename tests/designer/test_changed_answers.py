@@ -329,6 +329,7 @@ def test_edit_that_no_stage_reads_runs_no_stage(plan):
         "size_nodes",
         "choose_edition",
         "withdraw_small_guesses",
+        "choose_edition_for_kept_hosts",
     ]
 
 

@@ -123,7 +123,7 @@ def test_proposal_names_only_parts_that_the_plan_has(name):
 
 
 def test_chart_omits_two_servers_down_if_that_costs_quorum_although_the_vms_fit():
-    plan = sixty_vms(vms="3 x 2/4/80")
+    plan = sixty_vms(vms="2 x 2/4/80")
     fixed_votes = replace(plan, quorum=Quorum(witness=Witness(type="none"), dynamic_quorum=False))
 
     survives, stops = (text_of(*sections(e)[DESCRIPTIVE[2]]) for e in (plan, fixed_votes))
