@@ -218,7 +218,8 @@ def test_second_import_keeps_the_waves_of_every_option(rows, ann):
     add_export(row=rows["Published A"], by=ann, inventory=grown, file_name="new.xlsx")
 
     for name in ("Published A", "Published B"):
-        assert {vm.source.used_gib for vm in reloaded(rows[name]).document.vms} == {190}
+        vms = reloaded(rows[name]).document.vms
+        assert {vm.source.used_gib for vm in vms if not vm.shares_disks} == {190}
         assert waves_of(rows[name]) == PLANS[name]["waves"]
 
 

@@ -25,6 +25,7 @@ ADDED_LATER = {
     ("ClientReply", "optional_items"),
     ("ClientReply", "purchase_order"),
     ("Export", "typed_fault"),
+    ("Release", "page"),
     ("Release", "sent_at"),
     ("ShareLink", "suspended_at"),
     ("TeamBranding", "paper"),

@@ -46,10 +46,12 @@ def test_odd_server_is_left_out_if_no_other_is_possible():
 
 
 def test_change_says_that_the_switches_on_order_must_grow():
-    plan = quick_start({"nodes": 2, "cards": {"Card 1": "2 x 10", "Card 2": "1 x 10"}})
+    answers = {"nodes": 5, "storage": "FC", "server": "2 x 16 cores, 256 GB"}
+    plan = quick_start(answers | {"vms": "60 x 2/16/80", "growth": "0%"})
 
-    notes = [note for change in recommend(plan).changes for note in change.purchase_notes]
+    changes = recommend(plan, declined=["memory", "replace-servers"]).changes
 
+    notes = [note for change in changes for note in change.purchase_notes]
     assert sum("with 24 ports instead of 8" in note for note in notes) == 1
 
 

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.documents.content.blocks import Callout, KeyFigures
+from planner.documents.content.blocks import Callout, KeyFigures, Table
 from planner.documents.proposal.english.comparison import FAILURES
 from planner.documents.proposal.english.words import money, sentence
 from planner.offers.options import without_options
@@ -16,7 +16,9 @@ from tests.support.offers import offer_for
 
 def compared(plans):
     """Return the cells of the differences and of the common features, by row label."""
-    tables = sections(plans)["Comparison of options"][:2]
+    tables = [each for each in sections(plans)["Comparison of options"] if isinstance(each, Table)][
+        :2
+    ]
     return [{row[0].text: [*map(text_of, row[1:])] for row in each.rows} for each in tables]
 
 

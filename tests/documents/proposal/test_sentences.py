@@ -157,7 +157,7 @@ def test_design_review_mentions_open_details(assumed):
 
     facts = prepare(offer_for({"A": assumed}), {"A": assumed}, INFO).proposal.best
     assert facts.report.question_count > 10
-    assert "complete the review once the remaining details are confirmed" in found
+    assert "We have yet to confirm some details" in found
 
 
 def test_proposal_claims_certification_only_for_verified_hardware():

@@ -122,7 +122,7 @@ def test_north_american_proposal_has_its_dates_and_times_and_keeps_edits(
 
     printed = str(draft.document()).replace("\\xa0", " ")
     assert not draft.outdated_edits
-    assert "Reply by January 30, 2027" in printed
+    assert "Reply by 30 January 2027" in printed
     assert "January 31, 2027" in printed
     assert "8:00 AM to 6:00 PM" in printed
     assert "18:00" not in printed

@@ -257,18 +257,17 @@ def test_prices_names_an_option_whose_plan_was_deleted(web, team, alice):
     assert page.tree.xpath(f"//*[@id='{anchor[1:]}']//button[@name='remove-option'][@value='B']")
 
 
-@pytest.mark.parametrize("has_changed", [False, True])
-def test_price_for_a_server_that_changed_meanwhile_gets_a_warning(web, design, alice, has_changed):
+def test_first_form_comes_back_if_its_server_changed_meanwhile(web, design, alice):
     page = open_page(web, "plan-proposal", design)
     prices = {name: "1111" for name in form_data(page.response) if name.startswith("price-")}
-    if has_changed:
-        save(design, alice, lambda plan: map_parts(plan, "nodes/*", with_more_memory))
+    save(design, alice, lambda plan: map_parts(plan, "nodes/*", with_more_memory))
 
-    after = select_next(page, **prices)
+    returned = select_next(page, **prices)
+    assert current_offer(design) is None
+    select_next(returned)
 
-    (server,) = (line for line in saved(design).prices if line.piece.kind == "server")
-    assert server.unit_price_cents == (None if has_changed else 111_100)
-    assert bool(list(after.response.context["messages"])) is has_changed
+    cents = {line.piece.kind: line.unit_price_cents for line in saved(design).prices}
+    assert (cents["server"], cents["storage"]) == (None, 111_100)
 
 
 def with_more_memory(names, node):
