@@ -6,7 +6,6 @@ cluster, it is an outlier, and gets an entry of its own.
 """
 
 import json
-import re
 import statistics
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
@@ -36,9 +35,9 @@ from planner.importers.cluster_report.vm_devices import (
     read_vm_nics,
     vms_by_file,
 )
+from planner.importers.vms.list_choices import read_choice
 
 PRIORITIES = {3000: "high", 2000: "medium", 1000: "low", 0: "no_auto_start"}
-CONFIGURATION_VERSION = re.compile(r"[1-9][0-9]{0,2}(\.[0-9])?")
 NO_NAMES = "VMs were not compared because the report does not include VM names."
 
 
@@ -195,7 +194,8 @@ def _updated_entry(reading: Reading, vm: Part, reported: ReportedVm, placement: 
     elif is_dynamic is False:
         vm["dynamic_memory"] = None
     reading.put(vm, "generation", values.integer("Generation"))
-    reading.put(vm, "configuration_version", _configuration_version(values))
+    version = read_choice("configuration_version", values.text("Version") or "")
+    reading.put(vm, "configuration_version", version)
     if reading.cluster.rows("Get-ClusterGroup") is not None:
         reading.put(vm, "highly_available", role is not None)
     security = values.one("Get-VMSecurity")
@@ -209,11 +209,6 @@ def _updated_entry(reading: Reading, vm: Part, reported: ReportedVm, placement: 
     read_vm_nics(reading, vm, reported)
     read_vm_hbas(reading, vm, reported)
     return vm
-
-
-def _configuration_version(values: Values) -> float | None:
-    text = values.text("Version") or ""
-    return float(text) if CONFIGURATION_VERSION.fullmatch(text) else None
 
 
 def _memory_limits(values: Values, planned: Part) -> Part:
