@@ -78,7 +78,7 @@ def _partners(plan: Plan) -> dict[str, Switch]:
 
     partners: dict[str, Switch] = {}
     for switches in by_key((role(switch), switch) for switch in plan.switches).values():
-        if len(switches) == 2 and not any(is_client_hardware(plan, each) for each in switches):
+        if len(switches) == 2 and not any(is_client_hardware(plan, switch) for switch in switches):
             first, second = switches
             partners |= {first.name: second, second.name: first}
     return partners
