@@ -10,6 +10,7 @@ from planner.documents.excel import workbook
 from planner.documents.proposal.english.prices import price_sheet
 from planner.documents.proposal.preparation import prepare
 from planner.offers import offer_json
+from planner.offers.labor import billed_by
 from planner.offers.payments import amounts
 from planner.offers.prices import discount, discounted_sums, price_lines, total, vat, with_tax
 from planner.services.offer_defaults import new_offer
@@ -78,3 +79,9 @@ def test_marked_up_unit_price_is_whole_and_makes_its_line_total(plans):
     line = price_lines(offer)[0]
 
     assert (line.unit_price_cents, line.cents("A")) == (13_827_100, 13_827_100 * line.quantity("A"))
+
+
+def test_hourly_rate_is_whole(plans):
+    offer = billed_by("hour", in_yen(plans, rounding="currency"))
+
+    assert offer.day_rate_cents == 8 * 1_875_000

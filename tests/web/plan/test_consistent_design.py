@@ -44,6 +44,17 @@ def test_one_smaller_node_brings_an_offer_to_resize_all(web, team, alice):
 
 
 @pytest.mark.django_db
+def test_nodes_that_shrink_again_are_not_said_to_make_room(web, team, alice):
+    row = job_at("design", team, alice, quick_start({}))
+
+    for memory, is_explained in (("128", True), ("768", False)):
+        grid = open_page(web, "plan-item", row, "servers", "nodes", 1)
+        saved = submit(grid, "Save", **{"item-memory_gib": memory})
+
+        assert ("so that the VMs still fit" in saved.response.text) is is_explained
+
+
+@pytest.mark.django_db
 def test_finding_about_one_iscsi_subnet_leads_to_that_choice(web, team, alice):
     plan = quick_start({"storage": "iSCSI, one subnet"})
     plan = with_value(plan, "storage/arrays/*/single_subnet_support", "no")
