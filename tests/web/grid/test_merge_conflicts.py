@@ -242,9 +242,10 @@ def undo_form(answer):
     """Return the URL, fields and label of a page's Undo or Redo form, or ``None`` if absent."""
     page = answer.content.decode()
     found = re.search(
-        r'<form method="post" action="([^"]*/undo/)">.*?name="version" value="(\d+)">'
+        r'<form method="post" action="([^"]*/undo/)">.*?name="version" value="(\d+)">\s*'
         r'<input type="hidden" name="back" value="([^"]*)">.*?btn-link">(\w+)<',
         page,
+        re.DOTALL,
     )
     return found and (found[1], {"version": found[2], "back": found[3]}, found[4])
 
