@@ -148,6 +148,7 @@ def test_every_imported_package_is_declared():
 def test_every_benchmark_can_be_imported():
     """Most benchmarks have no other test. A separate process keeps their settings out of ours."""
     names = [f"bench.{file.stem}" for file in sorted((ROOT / "bench").glob("[a-z]*.py"))]
+    names += ["bench.features.__main__", "bench.features.timers", "bench.features.worker"]
     program = f"import django; django.setup(); import {', '.join(names)}"
 
     subprocess.run([sys.executable, "-c", program], cwd=ROOT, check=True)

@@ -1,0 +1,1 @@
+"""Benchmark of every page, export, command, REST call and Python call."""
