@@ -31,6 +31,7 @@ ARGUMENTS: dict[str, Callable[[Job], dict[str, Any]]] = {
     "plan-item-remove": lambda _: {"page": "servers", "kind": "nodes", "number": 1},
     "plan-proposal-send-pdf": lambda _: {"number": 1},
     "plan-proposal-send-withdraw": lambda _: {"number": 1},
+    "plan-script": lambda _: {"script": "Build-node.ps1"},
     "rule": lambda _: {"rule_id": "certification.not-certified"},
     "shared": lambda job: {"token": job.token},
     "team-client": lambda job: {"client": client_key(job.row.client_name)},

@@ -149,6 +149,7 @@ class StepBlock:
     body: tuple[Instruction, ...]
     tags: tuple[str, ...] = ()
     script: str = ""
+    after_script: str = ""
     verify: str = ""
     result: str = ""
     boxes: tuple[Checkbox, ...] = ()

@@ -60,7 +60,7 @@ def _write_stage_bar(
 
 def write_step(lines: Lines, container: BlockContainer, block: StepBlock, width: float) -> None:
     title = lines.add(container, "Step Title", f"{block.number} {block.title}")
-    for note in filter(None, (*block.tags, block.script)):
+    for note in filter(None, (*block.tags, block.script + block.after_script)):
         title.add_run(f" · {note}").bold = False
     paragraphs = [title]
     for label, value in block.facts:

@@ -18,6 +18,7 @@ ROUTES = {
     "plan-documents-dates": plan(None, RELEASE, guests=False),
     "plan-documents-dates-pdf": plan(None, READ, guests=False),
     "plan-json": plan(READ),
+    "plan-script": plan(READ),
     "plan-registers": plan(READ),
     "plan-documents-progress": plan(READ, EDIT, posted=200),
     "plan-documents-tests": plan(READ),
