@@ -129,7 +129,7 @@ class _Writer:
     def _link(self, component: Component, url: str, attributes: str, body: str) -> str:
         """Return a link with a stable ID, so that it keeps the focus when htmx swaps the page.
 
-        It needs its own ``hx-get``, because ``hx-boost`` ignores links inside an SVG.
+        A link within the page needs an ``hx-get``, because ``hx-boost`` ignores those in an SVG.
         """
         failure = self.options.failure
         failed = failure is not None and any(part.key == component.key for part in failure.parts)
@@ -137,7 +137,8 @@ class _Writer:
         name = _clean(f"{undo if failed else do} {components_text([component])}")
         checksum = zlib.crc32(ascii(component.key).encode())
         link_id = f"{'narrow' if self.options.narrow else 'wide'}-{checksum:x}"
+        swaps = f' hx-get="{escape(url)}"' if url.startswith("?") else ""
         return (
-            f'<a href="{escape(url)}" hx-get="{escape(url)}" id="{link_id}"{attributes}>'
+            f'<a href="{escape(url)}"{swaps} id="{link_id}"{attributes}>'
             f"<title>{name}</title>{body}</a>"
         )

@@ -29,6 +29,12 @@ GROUPS = {
     "Cards": ("card",),
     "NICs and HBAs": ("nic", "hba"),
 }
+STEP_BY_KIND = {  # the wizard's step that changes a component, for those that have one
+    **dict.fromkeys(("switch", "card", "nic", "link"), "networking"),
+    **dict.fromkeys(("array", "controller", "drive", "fabric", "hba", "witness"), "storage"),
+    "node": "nodes",
+    "site": "project",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +68,7 @@ class PartLinks:
     """Gives the drawing the URL for selecting each of its parts."""
 
     selection: Selection
+    page: str = ""  # the URL of Failures, for a drawing on another page
     do_not_call_in_templates = True
 
     def __call__(self, part: Component) -> str:
@@ -70,7 +77,7 @@ class PartLinks:
         Nodes are drained one at a time, so selecting a node to drain resumes the previous one.
         """
         if self.selection.how != DRAIN:
-            return f"?{self.selection.toggle_component(part).query}"
+            return f"{self.page}?{self.selection.toggle_component(part).query}"
         if part.kind != "node":
             return ""
         is_drained = self.selection.parts == (part,)
