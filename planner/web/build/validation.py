@@ -85,16 +85,7 @@ ICONS = {
     ReportedOutcome.OTHER: ExpectedOutcome.UNDECIDED,
     ReportedOutcome.SUCCESS: ExpectedOutcome.PASS,
 }
-FORECAST_LABELS = {
-    ExpectedOutcome.FAIL: "will fail",
-    ExpectedOutcome.WARN: "will warn",
-    ExpectedOutcome.PASS: "will pass",
-}
-RESULT_LABELS = {
-    ExpectedOutcome.FAIL: "failed",
-    ExpectedOutcome.WARN: "with warnings",
-    ExpectedOutcome.PASS: "passed",
-}
+FORECASTS = (ExpectedOutcome.FAIL, ExpectedOutcome.WARN, ExpectedOutcome.PASS)
 NOT_RUN = ExpectedOutcome.NOT_RUN
 NO_RESULTS = ValidationReport(machines=(), started="", completed="", results=())
 
@@ -187,6 +178,7 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
     coverage = validation.coverage_of(opened.row)
     expected = forecast(opened.plan, opened.report)
     groups = _groups(opened, expected, results)
+    sizes = Counter({group.key: len(group.tests) for group in groups})
     cluster_reports = opened.filter_visible(reports_of(opened.row))
     context = {
         **plan_page_context(opened, opened.report),
@@ -201,8 +193,9 @@ def page(request: PageRequest, code: UUID, report: UUID | None = None) -> HttpRe
         "forecast": expected,
         "cluster_report": cluster_reports.filter(state="done").first(),
         "groups": groups,
-        "figures": _figures(groups, has_results=results is not None),
-        "sizes": Counter({group.key: len(group.tests) for group in groups}),
+        "sizes": sizes,
+        "forecast_count": sum(sizes[outcome] for outcome in FORECASTS),
+        "test_count": sizes.total(),
     }
     return render(request, "build/validation.html", context)
 
@@ -234,14 +227,6 @@ def _groups(
         for key, (title, meaning) in GROUPS.items()
         if key in tests
     ]
-
-
-def _figures(groups: list[TestGroup], *, has_results: bool) -> list[tuple[str, str, int]]:
-    """Return the outcome, label and number of the tests that fail, warn and pass."""
-    tests = (test for group in groups for test in group.tests)
-    counts = Counter(test.sign if has_results else test.forecast for test in tests)
-    labels = RESULT_LABELS if has_results else FORECAST_LABELS
-    return [(outcome, text, counts[outcome]) for outcome, text in labels.items()]
 
 
 def _doubts(opened: OpenedPlan, file: ValidationFile, results: ValidationReport) -> tuple[str, ...]:
