@@ -42,8 +42,8 @@ def questions_mark(job: Job) -> Mark:
     if job.due_count:
         summary = f"{pluralize(job.due_count, 'question')} before the {job.milestone}"
         return attention(summary, Level.UNKNOWN)
-    if count := sum(job.questions.values()):
-        return Mark("neutral", f"{count} can wait")
+    if job.questions:
+        return Mark("neutral", "None are due")
     return Mark("done", "None are open")
 
 
