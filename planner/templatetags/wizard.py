@@ -29,13 +29,12 @@ def design_summary(row: PlanRow, plan: Plan, editable: bool) -> dict[str, object
     return {"row": row, "lines": lines, "editable": editable}
 
 
-@register.inclusion_tag("wizard/_step_links.html", takes_context=True)
-def step_links(context: template.Context, row: PlanRow) -> dict[str, object]:
-    """Show the links to a step's details and to the plan's comments. This needs no query."""
+@register.inclusion_tag("wizard/_step_comments.html", takes_context=True)
+def step_comments(context: template.Context, row: PlanRow) -> dict[str, object]:
+    """Show the link to the plan's comments. This needs no query."""
     step: Step | None = context.get("step")
     query = {"on": step.comment_section if step else "", "scope": "plan"}
     return {
-        "frame": context["frame"],
         "may_comment": Action.COMMENT in allowed_actions(row),
         "comment_count": sum(row.open_comments.values()),
         "comments_url": reverse("plan-comments", args=[row.code], query=query),

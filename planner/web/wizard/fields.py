@@ -25,13 +25,12 @@ WRONG_DOMAIN = "Enter the full DNS name, such as corp.contoso.com"
 
 
 class Option(NamedTuple):
-    """One answer to a choice. A card also shows the ``detail`` and the ``badge``."""
+    """One answer to a choice. A card also shows the ``detail`` and the ``warning``."""
 
     value: str
     label: str
     detail: str = ""
-    badge: str = ""
-    is_warning: bool = False  # whether the badge is bad news
+    warning: str = ""
     unavailable: str = ""  # a sentence on why the option is disabled
 
 

@@ -87,7 +87,7 @@ def note(text: str, page: str, link: str) -> Include:
 
 
 class MoreOptions(LayoutObject):
-    """The step's teaching note, followed by its less common fields.
+    """The step's less common fields, followed by the links to its details.
 
     They are folded unless one has changed, or holds an earlier answer (``is_answered``).
     """

@@ -4,10 +4,9 @@ from dataclasses import replace
 from math import ceil
 
 from planner.analysis.capacity.memory import memory_with_nodes_down
-from planner.core.assumptions import is_assumed
 from planner.core.formatting import gib, pluralize
 from planner.core.name_series import extend_names
-from planner.core.plan import Plan, at_least
+from planner.core.plan import Plan
 from planner.core.rooms import rooms_of
 from planner.designer.answering import answers_of
 from planner.designer.edit import Edit
@@ -15,7 +14,6 @@ from planner.designer.questions.answers import Answers
 from planner.designer.stages.servers import with_processors_for, without_assumed_sizes
 from planner.documents.chapters.resilience import in_words
 from planner.schema import Node
-from planner.sizing.licenses import cheaper_edition
 from planner.sizing.node_count import (
     in_sites,
     max_cluster_nodes,
@@ -30,10 +28,8 @@ from planner.sizing.node_size import (
     workload_to_size,
 )
 from planner.sizing.pairs import pair_obstacle, runs_alone
-from planner.sizing.prices import LICENSE_PRICES
 from planner.sizing.vms import is_sized
 from planner.web.wizard.fields import Option
-from planner.web.wizard.licenses import license_cost
 
 
 def counts_to_offer(plan: Plan, answers: Answers) -> list[int]:
@@ -73,7 +69,7 @@ def _node_for(plan: Plan, count: int) -> Node:
 
 
 def count_card(plan: Plan, count: int, *, keeps_hardware: bool = False) -> Option:
-    """Return the option for a number of nodes, with their size and their licenses' list price."""
+    """Return the option for a number of nodes, with their size."""
     card = Option(str(count), pluralize(count, "node"))
     if not plan.nodes:
         return card
@@ -82,13 +78,9 @@ def count_card(plan: Plan, count: int, *, keeps_hardware: bool = False) -> Optio
         return card
     detail = f"{pluralize(node.processor.cores, 'core')}\n{gib(node.memory_gib)} each"
     card = card._replace(detail=detail)
-    cluster = _cluster_of(plan, node, count)
-    if _lacks_memory(cluster):
-        return card._replace(badge="Too little memory", is_warning=True)
-    edition = plan.edition
-    if cluster is not plan and is_assumed(plan, "edition") and not keeps_hardware:
-        edition = cheaper_edition(cluster, LICENSE_PRICES)
-    return card._replace(badge=license_cost(cluster, edition)) if edition else card
+    if _lacks_memory(_cluster_of(plan, node, count)):
+        return card._replace(warning="Too little memory")
+    return card
 
 
 def _cluster_of(plan: Plan, node: Node, count: int) -> Plan:
@@ -118,8 +110,6 @@ def describe_count(plan: Plan) -> str:
         sentences.append(f"We suggest {in_words(count, 'node')}, because {_reason(plan, count)}.")
     if 2 in (count, len(plan.nodes)):
         sentences.append("A pair has no failover while one node is being updated.")
-    if at_least(plan.windows_server, "2016"):
-        sentences.append("The cards show the licenses at list prices.")
     return " ".join(sentences)
 
 

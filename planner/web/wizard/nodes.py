@@ -111,7 +111,7 @@ class NodesForm(StepForm):
         self.ask("nodes", Choice("Number of nodes", options, "row"), len(plan.nodes) or None)
         max_nodes = max_cluster_nodes(plan)
         other = AmountField(
-            "Another number of nodes", quantities.NODES.between(2, max_nodes), f"2 to {max_nodes}"
+            "Another number", quantities.NODES.between(2, max_nodes), f"2 to {max_nodes}"
         )
         self.ask("nodes_other", other)
         if NODE_NAME_FIELD in assumed_fields(plan) and len(self.table.nodes_by_row) == 1:
@@ -134,7 +134,7 @@ class NodesForm(StepForm):
             self.ask(name, Choice(label, CONFIRMATION), selection)
 
     def layout(self) -> Layout:
-        counts = Live("node-counts", choice("nodes"))
+        counts = Live("node-counts", Include("wizard/_node_counts.html", "nodes", "nodes_other"))
         title = "New servers" if self.host_table else "Nodes"
         table = stacked(
             ModelLists("servers", "processors"), rows(self.table, title, "Add a different server")
@@ -161,7 +161,7 @@ class NodesForm(StepForm):
             choice("servers"),
             Div(
                 counts,
-                side_by_side("nodes_other", choice("processor_vendor")),
+                choice("processor_vendor"),
                 css_class="if-sized",
             ),
             Div(table, hint, ownership, css_class="if-known"),
