@@ -28,6 +28,7 @@ from planner.documents.proposal.failures import (
     failure_cases,
     failure_in_maintenance,
     maintenance_outcomes,
+    outcomes_of,
     room_split,
     unless_guessed,
     without_ratio,
@@ -95,8 +96,8 @@ def assumes_power_feeds(plan: Plan) -> bool:
         return True
     if not any(place.endswith("/power_feeds") for place in assumed_places(plan)):
         return False
-    power_lines = (line for line in failure_lines(plan) if "power" in line.subjects)
-    return any(line.outcome.effect == UNNOTICED for line in power_lines)
+    outcomes = outcomes_of(plan, "power")
+    return bool(outcomes) and all(outcome.effect == UNNOTICED for outcome in outcomes)
 
 
 def _have_different_kinds(outcomes: Iterable[Outcome]) -> bool:

@@ -1,6 +1,6 @@
 """Capacity headroom for the proposal, limited to the states in which the cluster keeps running."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import IntEnum
 
@@ -79,19 +79,33 @@ class ClusterLoad:
         )
 
 
-@once_per_plan
-def cluster_loads(plan: Plan) -> tuple[ClusterLoad, ...]:
+def cluster_loads(plan: Plan, max_down: int = MAX_DOWN) -> tuple[ClusterLoad, ...]:
     """Return the load with all servers up, after a failure, and after one during maintenance.
 
     The result ends before the first state that the cluster is not known to survive, and is empty
-    if sizes are missing or guessed.
+    if sizes are missing or guessed. The last state is by far the slowest to calculate.
     """
-    return () if guessed_topics(plan) & SERVER_SIZES else tuple(_cluster_loads(plan))
+    loads = _usual_loads(plan)
+    if max_down < MAX_DOWN or len(loads) < MAX_DOWN:
+        return loads[: max_down + 1]
+    return (*loads, *_maintenance_loads(plan))
 
 
-def _cluster_loads(plan: Plan) -> Iterator[ClusterLoad]:
+@once_per_plan
+def _usual_loads(plan: Plan) -> tuple[ClusterLoad, ...]:
+    return () if guessed_topics(plan) & SERVER_SIZES else tuple(_loads(plan, range(MAX_DOWN)))
+
+
+@once_per_plan
+def _maintenance_loads(plan: Plan) -> tuple[ClusterLoad, ...]:
+    return tuple(_loads(plan, [MAX_DOWN]))
+
+
+def _loads(plan: Plan, down_counts: Iterable[int]) -> Iterator[ClusterLoad]:
     without_vcpu_limit = without_ratio(plan)
-    for down in range(min(MAX_DOWN + 1, len(plan.nodes))):
+    for down in down_counts:
+        if down >= len(plan.nodes):
+            return
         tolerance = placement_tolerance(plan, down)
         memory = _usage(tolerance.vms_gib, tolerance.needed_gib, tolerance.available_gib)
         if memory is None or no_vm_can_run(plan) or loses_pool_volumes(plan, down):
