@@ -55,7 +55,7 @@ LATE = "order with a late delivery"
 # Merely opening a plan may refresh these columns, which only cache what follows from other data.
 CACHED_COLUMNS = {
     PlanRow: {"verdict", "acceptable", "counts", "rule_pack", "verdict_rules", "verdict_change"},
-    Project: {"status", "status_valid_until", "waiting_on", "offer_value"},
+    Project: {"status", "status_valid_until", "waiting_on", "offer_value", "awaits_value"},
 }
 
 
