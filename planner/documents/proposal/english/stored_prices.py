@@ -1,6 +1,7 @@
 """Finds the item that a name in an offer file or a price list refers to."""
 
 import re
+from functools import lru_cache
 
 from planner.core.formatting import format_rounded, gib_to_tb
 from planner.core.labels import choices
@@ -23,19 +24,22 @@ def is_name_of(text: str, piece: Piece) -> bool:
     has_former_wording = reworded != text
     if has_former_wording and _starts_with_name(reworded, price_name(piece)):
         return _details_match(reworded, piece)
+    return any(
+        _starts_with_name(text, name) and SIZES.findall(text) == SIZES.findall(name)
+        for name in _names_of(piece)
+    )
+
+
+@lru_cache(maxsize=256)  # Every custom line is compared with every item.
+def _names_of(piece: Piece) -> tuple[str, ...]:
     if piece.lacks:
-        return False
+        return ()
     former_names_by_kind = {
         "switch": [f"Switch {piece.model}".rstrip()],
         "licences": [piece.model],
         "storage": _former_storage_names(piece),
     }
-    names = [price_name(piece), *former_names_by_kind.get(piece.kind, [])]
-    return any(
-        _starts_with_name(text, name) and SIZES.findall(text) == SIZES.findall(name)
-        for name in names
-        if name
-    )
+    return tuple(filter(None, (price_name(piece), *former_names_by_kind.get(piece.kind, []))))
 
 
 def _starts_with_name(text: str, name: str) -> bool:
@@ -58,6 +62,7 @@ def _former_storage_names(piece: Piece) -> list[str]:
     return names
 
 
+@lru_cache(maxsize=1024)
 def _with_current_wording(text: str) -> str:
     """Replace the former wording wherever it starts a price name or one of the name's details."""
     for former, current in FORMER_WORDING.items():
