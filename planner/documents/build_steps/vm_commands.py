@@ -34,7 +34,11 @@ from planner.documents.build_steps.processor_mode import (
 )
 from planner.documents.build_steps.psd1 import Data
 from planner.documents.build_steps.repetition import Variable, for_each, per_item
-from planner.documents.build_steps.vm_data import PRIORITIES, memory_mib, vm_groups
+from planner.documents.build_steps.vm_data import (
+    PRIORITIES,
+    memory_mib,
+    vms_by_unusual_setting,
+)
 from planner.documents.content.steps import Commands
 from planner.schema.fields import Version
 
@@ -78,15 +82,11 @@ def special_settings(plan: Plan, *, without: str = "") -> Iterator[str]:
 
     ``without`` is the key of a setting that the caller describes itself.
     """
-    groups = vm_groups(plan)
     vm_count = sum(vm.count for vm in plan.vms)
     for key, value, since, instruction in MANUAL_SETTINGS:
         if key == without or not at_least(plan.oldest_version, since):
             continue
-        names = []
-        for group in groups:
-            if group.get(key) == value:
-                names += texts(group["Names"])
+        names = vms_by_unusual_setting(plan).get((key, value), [])
         if vm_count > 2 and len(names) == vm_count:
             yield instruction.format("all VMs")
         elif names:

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from planner.analysis.unnamed_vms import has_invented_name
 from planner.core.assumptions import is_assumed
+from planner.core.caching import once_per_plan
 from planner.core.formatting import and_list, join_names
 from planner.core.guest_os import (
     WINDOWS_8,
@@ -23,7 +24,7 @@ from planner.documents.build_steps.tpm_certificates import STORE_NAME
 from planner.documents.build_steps.vm_commands import (
     configure_commands,
 )
-from planner.documents.build_steps.vm_data import vm_groups
+from planner.documents.build_steps.vm_data import vms_by_unusual_setting
 from planner.rules.checks.vms.vms import is_too_old_for_generation_2
 from planner.schema import Vm
 from planner.vm_moves.choices import has_foreign_disks, wanted_methods
@@ -69,6 +70,7 @@ def source_notes(plan: Plan) -> Iterator[str]:
     )
 
 
+@once_per_plan
 def possible_linux_vms(plan: Plan) -> list[Vm]:
     return [
         vm
@@ -225,7 +227,7 @@ def _secure_boot_note(plan: Plan, linux_vms: Sequence[Vm]) -> Iterator[str]:
     template = "MicrosoftUEFICertificateAuthority"
     if not at_least(plan.oldest_version, "2016"):
         yield "If a Linux VM turns out to use UEFI, disable Secure Boot."
-    elif any(group.get("SecureBoot") == template for group in vm_groups(only_migrated(plan))):
+    elif vms_by_unusual_setting(only_migrated(plan)).get(("SecureBoot", template)):
         yield "If another Linux VM turns out to use UEFI, give it the same Secure Boot template."
     else:
         yield f"If a Linux VM turns out to use UEFI, set its Secure Boot template to {template}."
