@@ -25,6 +25,7 @@ def report_on(content: ContentKey, terms: Terms) -> Report:
     ``content`` is the tuple of section digests that identifies the plan. ``terms`` holds the team
     policy, date and project stage to check it with.
     """
-    from planner import rules
+    from planner.rules.engine import shared_check
 
-    return rules.check(plan_of(content), *terms)
+    policy, today, stage = terms
+    return shared_check(plan_of(content), (policy, today)).for_stage(stage)
