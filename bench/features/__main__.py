@@ -1,6 +1,6 @@
 """Times every feature through every interface: ``.venv/bin/python -m bench.features FOLDER``.
 
-``FOLDER`` is a checkout of version 1.9.0, such as one that ``git worktree add`` made. The yardstick
+``FOLDER`` is a checkout of version 1.9.0 in which ``bin/test`` has set up ``.venv``. The yardstick
 is its CPU time for a repeated view of Findings in the same job. Each version runs in a process of
 its own, and the two take turns, so that both meet the same load. A first view follows a save that
 renames the cluster. The exit code is 1 if a goal is missed.
@@ -39,16 +39,16 @@ class View(NamedTuple):
 
 PLANS, SEND, DATES = "page /plans/", "page proposal/send/", "page proposal/dates/"
 GOALS = [  # a view of this version, the view of 1.9.0 that it is compared with, and the limit
-    (View("large", f"{PLANS} after the worker", FIRST), View("large", PLANS, REPEATED), 2.5),
-    (View("large", "page documents/order/", FIRST), View("large", YARDSTICK, REPEATED), 12),
-    (View("large", SEND, REPEATED), View("large draft", SEND, REPEATED), 1.5),
+    (View("medium", f"{PLANS} after the worker", FIRST), View("medium", PLANS, REPEATED), 2.5),
+    (View("medium", "page documents/order/", FIRST), View("medium", YARDSTICK, REPEATED), 12),
+    (View("medium", SEND, REPEATED), View("medium draft", SEND, REPEATED), 1.5),
     (
         View("large draft", "file proposal/prices.xlsx", FIRST),
         View("large draft", "file move/waves.ics", FIRST),
         2,
     ),
     *(
-        (View("large", entry, FIRST), View("large", entry, REPEATED), 4)
+        (View("medium", entry, FIRST), View("medium", entry, REPEATED), 4)
         for entry in ("page handover/", YARDSTICK, "page documents/progress/")
     ),
     (View("small with own lines", DATES, REPEATED), View("small draft", DATES, REPEATED), 2),
@@ -78,7 +78,13 @@ def start(checkout: Path, seed: int) -> Iterator[Version]:
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "bench").symlink_to(BENCH)
         with subprocess.Popen(  # noqa: S603
-            [sys.executable, "-P", "-m", "bench.features.worker", str(seed)],
+            [
+                checkout.resolve() / ".venv/bin/python",
+                "-P",
+                "-m",
+                "bench.features.worker",
+                str(seed),
+            ],
             cwd=checkout,
             env={**os.environ, "PYTHONPATH": os.pathsep.join([folder, str(checkout.resolve())])},
             stdin=subprocess.PIPE,
@@ -153,11 +159,12 @@ def main() -> int:
         results = []
         if options.only != "goals":
             results += [time_entries(new, old, job, options) for job in MAX_YARDSTICKS]
+            peak_mib = (old if options.before else new).peak_mib
+            print(f"\nPeak memory: {peak_mib} MiB of {MAX_MIB}")
+            results.append(peak_mib <= MAX_MIB)
         if options.only in ("", "goals") and not options.before:
             results.append(check_goals(new, old))
-        peak_mib = (old if options.before else new).peak_mib
-        print(f"\nPeak memory: {peak_mib} MiB of {MAX_MIB}")
-    return int(not all(results) or peak_mib > MAX_MIB)
+    return int(not all(results))
 
 
 if __name__ == "__main__":

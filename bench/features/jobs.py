@@ -9,10 +9,10 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from clusterwright import quick_start
 from planner import plan_json
 from planner.core.plan import Plan
 from planner.designer.answering import answers_of, change_answers
-from planner.designer.quick_start import quick_start
 from planner.importers.vms.files import read_inventory
 from planner.models import Plan as PlanRow, Team, User
 from planner.offers import offer_json
@@ -58,10 +58,10 @@ def regular_vms() -> list[Any]:
     ]
 
 
-def irregular_vms(seed: int) -> list[Any]:
+def irregular_vms(count: int, seed: int) -> list[Any]:
     chance = random.Random(seed)  # noqa: S311 - no secret
     rows = []
-    for number in range(1500):
+    for number in range(count):
         vcpus = chance.choice((1, 2, 2, 2, 4, 4, 6, 8))
         mib = chance.randrange(1024, 12288, 512) * chance.choice((1, 1, 1, 1, 1, 2, 4))
         row = list(vm_row(f"SRV-{number:04}", vcpus=vcpus, mib=mib))

@@ -15,6 +15,7 @@ import clusterwright
 from bench.features import entries
 from bench.features.jobs import Job
 from planner.services.api_tokens import create_token
+from planner.services.jobs import register_worker
 from planner.services.worker import Worker, run_batch
 from planner.web.navigation import areas_of
 
@@ -85,6 +86,7 @@ class Timers:
 
     def _after_save(self, request: Callable[[], object], lets_worker_run: bool = False) -> Times:
         self.job.rename_cluster(f"CL{next(cluster_numbers)}")
+        register_worker("bench")
         while lets_worker_run and Worker().run_idle_task():
             pass
         return cpu_ms(request), cpu_ms(request)

@@ -3,6 +3,7 @@
 Each line of its input is a JSON list of a job and an entry. Without an entry, it lists the job's.
 """
 
+import io
 import json
 import resource
 import sys
@@ -18,6 +19,7 @@ NO_MAIL = {"default": {"BACKEND": "django.core.mail.backends.dummy.EmailBackend"
 
 def main() -> None:
     seed = int(sys.argv[1])
+    answers, sys.stdout = sys.stdout, io.StringIO()  # Version 1.9.0 prints its emails.
     warnings.filterwarnings("ignore", "Review these remarks")
     with own_server() as (web, user, team), tempfile.TemporaryDirectory() as folder:
         from django.test import override_settings
@@ -28,7 +30,11 @@ def main() -> None:
 
         override_settings(ALLOWED_HOSTS=["*"], MAILERS=NO_MAIL, ACCOUNT_RATE_LIMITS=False).enable()
         web_server.when_ready(None)
-        sizes = {"small": (4, jobs.regular_vms()), "large": (12, jobs.irregular_vms(seed))}
+        sizes = {
+            "small": (4, jobs.regular_vms()),
+            "medium": (12, jobs.irregular_vms(800, seed)),
+            "large": (12, jobs.irregular_vms(1500, seed)),
+        }
 
         @cache
         def timers_of(name: str) -> Timers:
@@ -44,7 +50,7 @@ def main() -> None:
             timers = timers_of(job_name).by_name
             answer = timers[entry]() if entry else list(timers)
             peak_mib = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss // 1024
-            print(json.dumps([answer, peak_mib]), flush=True)
+            print(json.dumps([answer, peak_mib]), file=answers, flush=True)
 
 
 if __name__ == "__main__":

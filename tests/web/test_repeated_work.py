@@ -1,0 +1,203 @@
+"""A page calculates only what it shows, and that once. ``bench.features`` has the times."""
+
+import cProfile
+import pstats
+from dataclasses import replace
+
+import pytest
+from django.urls import reverse
+
+from planner.analysis.placement import failure_scenarios
+from planner.analysis.placement.after_failure import place_after_failure
+from planner.change_plan.new_cluster.waves import migration_waves
+from planner.designer.answering import answers_of, change_answers
+from planner.designer.quick_start import quick_start
+from planner.documents.build_steps.vm_data import vm_groups
+from planner.documents.proposal.english.words import money
+from planner.documents.proposal.failures import maintenance_outcomes
+from planner.documents.proposal.preparation import prepare
+from planner.offers.prices import total
+from planner.offers.schema import Price
+from planner.rules import check
+from planner.services.jobs import register_worker
+from planner.services.offers.options import save_as_option
+from planner.services.offers.storing import current_offer, read_offer
+from planner.services.plans.saving import create_plan
+from planner.services.projects.stages import enter_stage
+from planner.services.worker import Worker
+from tests.support.jobs import complete_steps, open_page
+from tests.support.orders import Order
+from tests.support.pages import form_data
+from tests.support.projects import reloaded, save
+from tests.web.wizard.pages import browser_of, visit
+
+pytestmark = pytest.mark.django_db
+
+MIGRATION = {"client": "Fabrikam", "scenario": "vmware_migration", "nodes": 4}
+
+
+def calls(work, *functions):
+    """Return how often each function ran, without the calls that a cache answered."""
+    profile = cProfile.Profile()
+    profile.runcall(work)
+    counts = {(file, name): row[1] for (file, _, name), row in pstats.Stats(profile).stats.items()}
+    codes = (getattr(function, "__wrapped__", function).__code__ for function in functions)
+    return [counts.get((code.co_filename, code.co_name), 0) for code in codes]
+
+
+@pytest.fixture
+def web(alice):
+    return browser_of(alice)
+
+
+@pytest.fixture
+def drafted(team, alice, request):
+    """A priced migration with two options, which no other test has calculated anything for."""
+    plan = replace(quick_start(MIGRATION), notes=request.node.name)
+    row = create_plan(team=team, plan=plan, by=alice)
+    second = change_answers(plan, answers_of(plan).given(storage="fibre_channel"))
+    save_as_option(row=row, plan=second, version=1, by=alice, summary="")
+    return Order(reloaded(row), alice)
+
+
+@pytest.fixture
+def sold(drafted, alice):
+    drafted.accept()
+    enter_stage(row=reloaded(drafted.row), stage="ordered", by=alice)
+    complete_steps(drafted.row, alice, slice(3))
+    drafted.get("plan")
+    rename_cluster(drafted)
+    return drafted.row
+
+
+def rename_cluster(order):
+    save(
+        order.row, order.user, lambda plan: replace(plan, cluster=replace(plan.cluster, name="C2"))
+    )
+
+
+def run_idle_tasks():
+    while Worker().run_idle_task():
+        pass
+
+
+@pytest.mark.parametrize(
+    ("route", "proposals"),
+    [
+        ("plan", 0),
+        ("plan-findings", 0),
+        ("plan-handover", 0),
+        ("plan-documents-progress", 0),
+        ("plan-documents-order", 1),
+        ("plan-proposal-send", 1),
+    ],
+)
+def test_sold_job_plans_its_waves_once_after_a_save(web, sold, route, proposals):
+    built, waves = calls(lambda: open_page(web, route, sold), prepare, migration_waves)
+
+    assert (built, waves) == (proposals, 1)
+
+
+def test_repeated_send_compares_nothing_again(web, drafted):
+    drafted.publish()
+    rename_cluster(drafted)
+    open_page(web, "plan-proposal-send", drafted.row)
+
+    assert calls(lambda: open_page(web, "plan-proposal-send", drafted.row), prepare) == [1]
+
+
+def test_send_still_names_an_edit_after_the_sale(web, drafted):
+    drafted.accept()
+    assert not open_page(web, "plan-proposal-send", drafted.row).response.context["differences"]
+
+    drafted.revise(discount_percent=5)
+
+    context = open_page(web, "plan-proposal-send", drafted.row).response.context
+    assert context["differences"][0] == "pricing"
+
+
+def test_prices_checks_the_edited_option_once_and_simulates_no_maintenance(web, drafted):
+    open_page(web, "plan-proposal-edit-prices", drafted.row)
+    rename_cluster(drafted)
+
+    def view():
+        open_page(web, "plan-proposal-edit-prices", drafted.row)
+
+    assert calls(view, prepare, check, maintenance_outcomes) == [1, 1, 0]
+
+
+def test_price_workbook_simulates_no_maintenance(web, drafted):
+    def download():
+        assert web.get(drafted.url("plan-proposal-prices")).status_code == 200
+
+    assert calls(download, prepare, maintenance_outcomes) == [1, 0]
+
+
+def test_counting_the_steps_writes_no_script_data_for_the_vms(web, sold):
+    assert calls(lambda: open_page(web, "plan-findings", sold), vm_groups) == [0]
+
+
+def test_large_workload_tries_only_the_tightest_pairs_that_do_not_fit(monkeypatch):
+    sizes = "; ".join(f"V{n}: 1 x 2/{8 + n}/50" for n in range(40))
+    plan = quick_start({"nodes": 6, "server": "2 x 16 cores, 256 GB", "vms": sizes})
+    worst = failure_scenarios.failure_during_maintenance(replace(plan))
+    monkeypatch.setattr(failure_scenarios, "MAX_PLACED_VMS", 40)
+    found = []
+
+    def find():
+        found.append(failure_scenarios.failure_during_maintenance(replace(plan)))
+
+    assert calls(find, place_after_failure) == [failure_scenarios.MIN_SHORTAGES]
+    assert worst.not_placed
+    assert found[0].not_placed
+
+
+def test_plans_leaves_an_edited_price_to_the_worker(web, drafted):
+    def price():
+        return visit(web, reverse("plans")).texts("//td[@class='num']")
+
+    def expected():
+        return money(total(read_offer(current_offer(drafted.first)), "A"), None, exact=True)
+
+    (before,) = price()
+    register_worker("worker")
+    drafted.revise(discount_percent=10)
+
+    assert calls(price, prepare) == [0]
+    assert price() == [f"{before} Being updated"]
+    run_idle_tasks()
+    assert calls(price, prepare) == [0]
+    assert price() == [expected()] != [before]
+
+
+def test_other_pages_never_show_the_outdated_price(web, drafted):
+    drafted.publish()
+    open_page(web, "plan", drafted.row)
+    register_worker("worker")
+
+    drafted.revise(discount_percent=10)
+
+    assert "pricing" in open_page(web, "plan", drafted.row).texts("//h1")[0]
+
+
+def test_dates_neither_lists_nor_loses_the_own_lines(web, drafted):
+    own = [
+        Price(
+            group="hardware",
+            name=f"Part {n}",
+            quantity={"A": 2},
+            unit_price_cents=60,
+            optional=n == 1,
+        )
+        for n in range(3)
+    ]
+    drafted.revise(prices=(*read_offer(current_offer(drafted.first)).prices, *own))
+    url = drafted.url("plan-proposal-edit-dates")
+
+    page = web.get(url)
+    web.post(url, form_data(page) | {"valid_until": "2027-06-30"})
+
+    saved = read_offer(current_offer(drafted.first))
+    assert "Part 2" not in page.text
+    assert saved.valid_until == "2027-06-30"
+    assert [line for line in saved.prices if line.name.startswith("Part ")] == own
