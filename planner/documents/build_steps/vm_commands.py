@@ -45,7 +45,7 @@ from planner.schema.fields import Version
 STOP_ACTIONS = "the automatic stop action and the cluster's offline action"
 # Settings that only some VMs need: the key and value in the VM data, the first version that has
 # the setting, and the instruction.
-MANUAL_SETTINGS: tuple[tuple[str, object, Version, str], ...] = (
+MANUAL_SETTINGS: tuple[tuple[str, str | bool, Version, str], ...] = (
     ("NoCheckpoints", True, "2016", "Disable checkpoints for {}."),
     ("StopAction", "ShutDown", "2008r2", f"Set {STOP_ACTIONS} to “Shut down” for {{}}."),
     ("StopAction", "TurnOff", "2008r2", f"Set {STOP_ACTIONS} to “Turn off” for {{}}."),

@@ -12,7 +12,7 @@ from planner.analysis.failures import components_of
 from planner.analysis.failures.components import KINDS
 from planner.schema import LiveMigration, Quorum, RecoveryGroup, Site, Witness
 from planner.services.plans.saving import create_plan
-from planner.web.analysis.failure_selection import GROUPS
+from planner.web.failure_selection import GROUPS
 from tests.support.builders import (
     a_network,
     a_nic,
