@@ -16,10 +16,15 @@ from planner.documents.build_steps.vm_data import vm_groups
 from planner.documents.proposal.english.words import money
 from planner.documents.proposal.failures import maintenance_outcomes
 from planner.documents.proposal.preparation import prepare
+from planner.models import Offer, Project
+from planner.offers.offer_json import InvalidOfferError
 from planner.offers.prices import total
 from planner.offers.schema import Price
 from planner.rules import check
+from planner.services.clients.clients import client_key
+from planner.services.documents.exports import leave_out
 from planner.services.jobs import register_worker
+from planner.services.offers import value
 from planner.services.offers.options import save_as_option
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
@@ -201,3 +206,39 @@ def test_dates_neither_lists_nor_loses_the_own_lines(web, drafted):
     assert "Part 2" not in page.text
     assert saved.valid_until == "2027-06-30"
     assert [line for line in saved.prices if line.name.startswith("Part ")] == own
+
+
+def test_edit_while_the_worker_calculates_leaves_no_outdated_value(web, drafted, monkeypatch):
+    drafted.publish()
+    compare = value.differences
+
+    def compare_and_edit(version, user):
+        chapters = compare(version, user)
+        monkeypatch.undo()
+        leave_out(drafted.first, ["resilience"], [])
+        return chapters
+
+    monkeypatch.setattr(value, "differences", compare_and_edit)
+    Project.objects.expire_value()
+
+    run_idle_tasks()
+
+    assert "summary" in drafted.get("plan-proposal-send").context["differences"]
+
+
+def test_unreadable_proposal_does_not_stop_the_worker(drafted, caplog):
+    Offer.objects.update(document="{}")
+    Project.objects.expire_value()
+
+    run_idle_tasks()
+
+    assert [record.exc_info[0] for record in caplog.records] == [InvalidOfferError]
+
+
+def test_page_of_a_client_waits_for_the_current_price(web, team, drafted):
+    register_worker("worker")
+
+    page = visit(web, reverse("team-client", args=[team.pk, client_key("Fabrikam")]))
+
+    cents = total(read_offer(current_offer(drafted.first)), "A")
+    assert page.texts("//td[@class='num']") == [money(cents, None, exact=True)]
