@@ -6,7 +6,6 @@ from django.http import Http404, HttpResponse
 from django.views.decorators.http import require_safe
 
 from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.wave_folder import wave_folder
 from planner.web.http import PageRequest, file_headers
 from planner.web.plan_access import open_plan, plan_page
 
@@ -14,8 +13,7 @@ from planner.web.plan_access import open_plan, plan_page
 @plan_page
 @require_safe
 def download(request: PageRequest, code: UUID, script: str) -> HttpResponse:
-    plan = open_plan(request, code).plan
-    data = script_folder(plan).get(script) or wave_folder(plan).get(script)
+    data = script_folder(open_plan(request, code).plan).get(script)
     if data is None:
         raise Http404("The build kit has no such script.")
     return HttpResponse(data, content_type="application/octet-stream", headers=file_headers(script))
