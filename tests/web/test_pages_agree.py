@@ -8,10 +8,12 @@ import pytest
 from planner.change_plan import change_plan
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.quick_start import quick_start
+from planner.documents.build_steps.handover import rolling_restart
 from planner.services.plans.saving import create_plan
 from planner.web.stages.job import Job
-from tests.support.jobs import job_at, main_text, open_page
+from tests.support.jobs import client_link, job_at, main_text, open_link, open_page
 from tests.support.orders import Order
+from tests.support.printed_jobs import all_steps, migration
 from tests.support.projects import a_running_project, reloaded
 from tests.support.running import running_cluster
 from tests.web.wizard.pages import browser_of
@@ -91,7 +93,7 @@ def test_verdict_names_the_placeholders_that_are_left(team, alice, web, has_plac
     plan = quick_start({}) if has_placeholders else replace(quick_start(REAL_NAMES), assumed=())
     row = create_plan(team=team, plan=plan, by=alice)
 
-    for route in ("plan-wizard-result", "plan-documents-print"):
+    for route in ("plan-wizard-result", "plan-documents", "plan-documents-print"):
         text = main_text(open_page(web, route, row))
         assert ("can be built as planned" in text) != has_placeholders
         assert ("can be built once the placeholder" in text) == has_placeholders
@@ -115,3 +117,43 @@ def test_storage_bar_is_short_once_it_passes_the_mark(team, alice, web):
     storage = open_page(web, "plan-capacity", row).response.context["answer"].meters[-1]
 
     assert (storage.shares[0], storage.is_short_today) == ("90%", True)
+
+
+def test_page_of_the_tests_has_the_restarts_that_the_proposal_promises(team, alice, web):
+    row = create_plan(team=team, plan=quick_start({}), by=alice)
+
+    for route in ("plan-documents-tests", "plan-documents-print"):
+        assert rolling_restart(row.document) in main_text(open_page(web, route, row))
+
+
+@pytest.mark.parametrize(
+    ("answers", "is_guess"), [({}, True), ({"domain_controllers": "outside"}, False)]
+)
+def test_design_decision_says_whether_the_controller_is_assumed(
+    team, alice, web, answers, is_guess
+):
+    row = create_plan(team=team, plan=quick_start(answers), by=alice)
+
+    text = main_text(open_page(web, "plan-documents-print", row))
+
+    assert ("We assume that at least one domain controller" in text) == is_guess
+
+
+def test_page_for_the_client_gives_the_figures_that_its_caption_explains(team, alice):
+    row = job_at("sent", team, alice, quick_start({"client": "Fabrikam"}))
+
+    text = open_link(client_link(row, alice)).text
+
+    assert "The CPU figures" in text
+    assert re.search(r"One server down: Memory \d+%, CPU \d+%", text)
+
+
+def test_schedule_lists_the_handover_under_no_other_task(team, alice, web):
+    row = create_plan(team=team, plan=migration("vmware_migration"), by=alice)
+    *_, last_of_task, handover = all_steps(row.document)
+
+    page = open_page(web, "plan-documents-print", row)
+
+    (place,) = page.texts("//tr[contains(., 'Retire VMware')]//*[contains(text(), 'Steps ')]")
+    assert handover.is_handover
+    assert place.endswith(f"to {last_of_task.number}")

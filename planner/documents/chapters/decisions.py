@@ -14,6 +14,7 @@ from planner.analysis.placement.tolerance import placement_tolerance
 from planner.analysis.preferred_site import TIE, preferred_site
 from planner.analysis.quorum.votes import vote_table
 from planner.analysis.resiliency import RACK_LEVEL
+from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list, choice, date, gib, pluralize, whole_gib
 from planner.core.grouping import by_key
 from planner.core.hosted_arrays import hosted_arrays, physical_arrays
@@ -388,15 +389,17 @@ def _identity(plan: Plan) -> Iterator[Decision]:
         yield Decision("Identity", "Workgroup cluster", reasons)
     elif directory.mode == "domain":
         reasons = []
+        subject = "At least one domain controller"
+        if is_assumed(plan, "directory", "domain_controllers_outside_cluster"):
+            subject = "We assume that at least one domain controller"
         if directory.controller_outside and not at_least(plan.oldest_version, "2012"):
             reasons.append(
-                "At least one domain controller runs outside the cluster, because a Windows "
-                "Server 2008 R2 cluster cannot start without one."
+                f"{subject} runs outside the cluster, because a Windows Server 2008 R2 cluster "
+                "cannot start without one."
             )
         elif directory.controller_outside:
             reasons.append(
-                "At least one domain controller runs outside the cluster so that you can sign in "
-                "while it is down."
+                f"{subject} runs outside the cluster so that you can sign in while it is down."
             )
         if directory.controller_outside and plan.is_migration:
             reasons.append("It must stay outside after the migration.")

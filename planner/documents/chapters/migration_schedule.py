@@ -90,6 +90,8 @@ def _task_positions(change: ChangePlan, all_steps: Sequence[Step]) -> Iterator[t
     preparation: list[int] = []
     previous_key = ""
     for position, step in enumerate(all_steps):
+        if step.is_handover:  # It has days of its own.
+            continue
         if step.task_key in own_keys:
             yield step.task_key, position
         elif previous_key:

@@ -426,7 +426,7 @@ class ProposalContent:
             blocks += self._edited("resilience", failures)
         blocks += self._edited("project_plan", (*approach(self.proposal), *goals(self.proposal)))
         without_figures = (
-            Text(block.caption) if isinstance(block, Figure) else block for block in blocks
+            _as_text(block) if isinstance(block, Figure) else block for block in blocks
         )
         nonempty_blocks = tuple(
             block for block in without_figures if not isinstance(block, Text) or block.text
@@ -460,3 +460,8 @@ class ProposalContent:
 def _relies_on_two_circuits(facts: Facts) -> bool:
     power = facts.failure("power")
     return bool(power and not power.outcome.is_open) and assumes_power_feeds(facts.plan)
+
+
+def _as_text(figure: Figure) -> Text:
+    """Give a chart's figures in words if its caption explains them."""
+    return Text(f"{figure.alt} {figure.caption}" if figure.has_values else figure.caption)

@@ -38,7 +38,7 @@ def headroom(facts: Facts, accent: str) -> Iterator[Block]:
     alt = "Share of the available capacity that is allocated to VMs. " + " ".join(map(_alt, rows))
     caption = " ".join(filter(None, (capacity(facts), cpu_limit_note(facts), _storage_note(facts))))
     yield Text(f"Capacity utilization{when}", "heading")
-    yield Figure(capacity_picture(rows, legend, accent, alt), caption, alt=alt)
+    yield Figure(capacity_picture(rows, legend, accent, alt), caption, alt=alt, has_values=True)
 
 
 def chart_rows(facts: Facts) -> list[CapacityRow]:
