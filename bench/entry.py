@@ -9,6 +9,7 @@ limit.
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -94,6 +95,11 @@ class Hand:
         lacks = {each for each in values if not self.page.get_by_label(each).first.input_value()}
         self.enter({label: value for label, value in values.items() if label in lacks})
 
+    def open_stage(self, title: str) -> None:
+        stages = self.page.get_by_role("navigation", name="Stages")
+        with self.page.expect_navigation():
+            stages.get_by_role("link", name=re.compile(rf"^{title}\b")).click()
+
     def press(self, name: str) -> None:
         """Click the named button or link, and wait for the next page to load."""
         button = self.page.get_by_role("button", name=name, exact=True)
@@ -113,7 +119,7 @@ def create_plan(hand: Hand, answers: Mapping[str, str]) -> None:
 
 def create_proposal(hand: Hand) -> None:
     """Create a proposal from the wizard's last step, which opens its price table."""
-    hand.press("Create a client proposal")
+    hand.open_stage("Proposal")
 
 
 def add_option(hand: Hand, answers: Mapping[str, str], letter: str = "B") -> None:

@@ -91,11 +91,6 @@ class Reader(Hand):
         self.find_in_tutorial(f"**{button}**")
         self.press(button)
 
-    def open_stage(self, title: str) -> None:
-        stages = self.page.get_by_role("navigation", name="Stages")
-        with self.page.expect_navigation():
-            stages.get_by_role("link", name=re.compile(rf"^{title}\b")).click()
-
     def download(self, button: str) -> bytes:
         self.find_in_tutorial(f"**{button}**")
         with self.page.expect_download() as download:
@@ -240,7 +235,9 @@ def accept_as_client(reader: Reader, link: str) -> None:
 def order_and_build(reader: Reader) -> None:
     reader.open_stage("Order")
     reader.take_picture("order")
-    reader.follow("Mark as ordered")
+    reader.find_in_tutorial("**Mark as ordered**")
+    reader.page.get_by_role("button", name="Mark as ordered").click()
+    reader.follow("Yes, it is ordered")
     reader.open_stage("Build")
     with reader.page.expect_navigation():
         reader.page.get_by_role("link", name=re.compile(r"^\d? ?Steps\b")).first.click()

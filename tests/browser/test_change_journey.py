@@ -11,7 +11,7 @@ from planner.models import Plan as PlanRow
 from planner.services.plans.today import create_project
 from tests.browser.conftest import barriers, in_both_modes, sign_in
 from tests.browser.test_client_cluster import enter_addresses, enter_ports, enter_servers, fill
-from tests.browser.walk import choose, go_to_step, next_button, press
+from tests.browser.walk import choose, go_to_step, next_button, open_stage, press
 from tests.support.cluster_reports import report_bytes
 from tests.support.running import running_cluster
 from tests.support.stored import now
@@ -82,7 +82,7 @@ def test_entered_cluster_gets_a_priced_proposal(page, alice, team):
     expect(page.locator("h1")).to_have_text("One failed switch would stop this cluster")
     press_button(page, "Plan these changes")
     expect(page.locator("h1")).to_have_text("Six tasks, and no VM has to stop")
-    press_button(page, "Create a client proposal")
+    open_stage(page, "Proposal")
 
     assert len(loads) <= MAX_PAGES, loads
     prices = enter_prices(page)
@@ -98,7 +98,7 @@ def test_reported_cluster_gets_a_priced_proposal(page, alice, team, tmp_path):
     page.get_by_label("Cluster report").set_input_files(report)
     press(page, next_button(page))
     press_button(page, re.compile("Plan (this|these) change"))
-    press_button(page, "Create a client proposal")
+    open_stage(page, "Proposal")
 
     assert "memory" in enter_prices(page)
     assert len(loads) <= MAX_PAGES, loads
@@ -118,7 +118,7 @@ def test_2016_cluster_gets_a_priced_proposal_for_its_replacement(page, alice, te
     expect(page.get_by_role("checkbox", name="Replace this cluster")).to_be_checked()
     page.get_by_role("checkbox", name="A new array").check()
     press_button(page, "Plan these changes")
-    press_button(page, "Create a client proposal")
+    open_stage(page, "Proposal")
 
     prices = enter_prices(page)
     for item in ("3 server", "storage", "2025 datacenter"):

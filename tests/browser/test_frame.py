@@ -37,7 +37,7 @@ def test_every_kind_of_link_saves_the_step(page, team, alice):
     exits = [  # the menu to open, the link and where it leads
         (None, "Checks", f"{root}findings/"),
         (None, "Certification", f"{root}wizard/certification/"),
-        (None, "Each IP address", f"{root}networks/interfaces/"),
+        ("More options", "Each IP address", f"{root}networks/interfaces/"),
         (None, "Share", f"{root}access/"),
         (None, "Plans", "/plans/"),
         ("Alice", "Help", "/guide/#planning-networks-and-switches"),
@@ -52,7 +52,9 @@ def test_every_kind_of_link_saves_the_step(page, team, alice):
         servers = (f"192.0.2.{number}", "192.0.2.53")
         page.goto(root + STEP)
         page.get_by_label("DNS servers").fill(", ".join(servers))
-        if menu:
+        if menu == "More options":
+            page.get_by_text(menu).click()
+        elif menu:
             frame.get_by_role("button", name=menu).click()
         press(page, frame.get_by_role("link", name=link))
 

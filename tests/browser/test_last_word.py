@@ -133,8 +133,6 @@ def test_edits_stay_in_place_through_design_changes_and_publishing(page, team, a
 
     try_larger_node_first(page)
     add_task_window_and_step(page, sunday)
-    page.goto(last_step)
-    use(page, "button", "Create a client proposal")
     page.goto(reverse("plan-proposal-edit-text", args=[row.code], fragment="id_opening"))
     enter(page, "Opening paragraph", OPENING)
     use(page, "button", re.compile("^Save$"))

@@ -28,6 +28,8 @@ def test_wave_and_method_are_chosen_by_keyboard(page, request, team, alice):
     enter(page, "Wave of Mail", "A new")
     use(page, "button", "Update the waves")
 
+    tab_to(page, page.get_by_text("More options"))
+    page.keyboard.press("Enter")
     use(page, "link", "Method")
     tab_to(page, page.get_by_role("radio", checked=True))
     page.keyboard.press("ArrowDown")

@@ -151,7 +151,9 @@ def test_project_shows_correct_next_step_at_every_stage(scripted, phone, alice):
     expect_step(page, "Proposal: done", "Answer the open questions, then order the hardware")
 
     hand.press("Open the order")
-    hand.press("Mark as ordered")
+    page.get_by_role("button", name="Mark as ordered").click()
+    expect_no_barriers(page, 1440)
+    hand.press("Yes, it is ordered")
     overdue = "Answer the questions that were due before the order"
     expect_step(page, "Order: done", overdue)
     open_stage(page, "Checks")

@@ -59,7 +59,7 @@ def test_order_shows_the_dates_of_the_draft_only_as_new_dates(deal):
     assert date(accepted.order_by) in heading
     assert date(accepted.delivery.end) in delivery
     assert page.texts("//table[contains(@class, 'moves')]//thead//th")[-1] == "To send"
-    assert page.texts("//main//button[contains(@class, 'btn-primary')]") == ["Mark as ordered"]
+    assert page.texts("//main//*[contains(@class, 'btn-primary')]") == ["Download Excel file"]
 
 
 def test_late_delivery_leads_to_one_page_and_edits_no_draft(ordered):

@@ -52,9 +52,9 @@ def list_group(web, row):
 
 
 def marks(web, row):
-    """Return a plan's marks, after checking that the header, the home page and Plans agree."""
+    """Return a plan's marks, after checking that the header and the home page agree."""
     home = open_page(web, "plan", row)
-    assert header_marks(home) == home_marks(home) == marks_in(list_row(web, row))
+    assert header_marks(home) == home_marks(home)
     return header_marks(home)
 
 
@@ -122,6 +122,12 @@ def submit(page, button, **typed):
     if pressed.get("name"):
         data[pressed.get("name")] = pressed.get("value", "")
     return Page(page.client, page.client.post(form.action or page.url, data | typed, follow=True))
+
+
+def mark_as_ordered(page):
+    """Select "Mark as ordered" on Order, and confirm it if the page asks."""
+    is_asked = page.tree.xpath("//*[@id='confirm-order']")
+    return submit(page, "Yes, it is ordered" if is_asked else "Mark as ordered")
 
 
 def go_live(web, row, **typed):

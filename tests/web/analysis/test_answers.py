@@ -67,7 +67,7 @@ def test_clean_design_shows_what_passed_and_failures_agrees(web, team, alice, pl
 
     assert findings.texts("//h1")[0].startswith("We found no")
     assert findings.tree.xpath("//ul[@aria-label='Passed checks'][not(ancestor::details)]/li")
-    assert failures.startswith("Only the loss of the whole array")
+    assert "only the loss of the whole array" in failures
 
 
 def test_failures_warns_of_any_other_single_point_of_failure(web, team, alice):

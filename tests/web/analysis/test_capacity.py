@@ -123,16 +123,16 @@ def test_plan_without_nodes_offers_to_add_them(page_of):
     assert "Add nodes" in texts(page, "//main//a")
 
 
-def test_storage_is_measured_against_the_available_space_like_memory_and_cpu():
+def test_storage_is_short_once_it_reaches_the_space_that_is_kept_free():
     plan = derive(default_answers())
     full = replace(plan, capacity=replace(plan.capacity, volume_free_percent=99))
 
     storage = capacity_answer(check(full)).meters[-1]
 
-    assert storage.available in {space.room_gib for space in volume_spaces(full)}
-    assert storage.today > storage.available
+    assert storage.available in {space.volume.size_gib for space in volume_spaces(full)}
+    assert storage.today < storage.available
     assert storage.is_short_today
-    assert re.search(r"99% of the volume's .+ is still free", storage.remark)
+    assert storage.limit == "1.0%"
 
 
 def test_memory_calculation_uses_one_breakdown_and_the_failed_node_of_the_diagram():

@@ -20,7 +20,7 @@ from tests.support.pages import form_data
 from tests.support.projects import reloaded
 from tests.support.running import running_cluster
 
-PAGES = ("plan-wizard-result", "plan-questions", "plan-documents-print")
+PAGES = ("plan-questions", "plan-documents-print")
 COUNTS = {"new": 11, "running": 8, "change": 10, "migration": 4}
 
 
@@ -49,8 +49,8 @@ def open_keys(row):
 def counts_on(page):
     """Return the totals that a page gives. Open questions counts those that can wait apart."""
     counts = re.findall(r"(\d+)\s(?:open )?(?:question|assumption)", page.text)
-    later = sum(map(int, re.findall(r"(\d+) more can wait", page.text)))
-    return {int(count) + later for count in counts}
+    later = sum(map(int, re.findall(r"(\d+) (?:more )?can wait", page.text)))
+    return {int(count) + later for count in counts} or {later} - {0}
 
 
 @pytest.mark.parametrize("job", COUNTS)
@@ -61,8 +61,8 @@ def test_pages_and_printed_plan_give_one_count(web, create, job):
     # The marks count only the questions that are due, as the heading of Open questions does.
     (heading,) = open_page(web, "plan-questions", row).texts("//h1")
     due = set(map(int, re.findall(r"\d+", heading)))
-    for name in ("plan", "plan-findings"):
-        assert counts_on(web.get(reverse(name, args=[row.code]))) <= due | {COUNTS[job]}
+    for name in ("plan", "plan-findings", "plan-wizard-result"):
+        assert counts_on(web.get(reverse(name, args=[row.code]))) <= due
 
 
 def test_incomplete_verdict_leads_from_the_home_page_to_the_missing_answer(web, create):

@@ -11,7 +11,7 @@ from planner.services.projects.stages import set_closed
 from tests.support.jobs import job_at, main_text, open_page
 from tests.support.orders import Order
 from tests.support.projects import current_status, save, with_node
-from tests.support.stages import marks, submit
+from tests.support.stages import mark_as_ordered, marks, submit
 
 pytestmark = pytest.mark.usefixtures("stub_proposal_pdf")
 ORDER = "plan-documents-order"
@@ -25,7 +25,7 @@ def late_day(page):
 def test_order_is_marked_and_undone_on_its_page(web, team, alice, stage):
     row = job_at(stage, team, alice)
 
-    page = submit(open_page(web, ORDER, row), "Mark as ordered")
+    page = mark_as_ordered(open_page(web, ORDER, row))
 
     assert (page.step, marks(web, row)["order"]) == ("order", "done")
     assert submit(page, "Undo").step == "order"

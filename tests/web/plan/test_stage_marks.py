@@ -33,6 +33,7 @@ from tests.support.stages import (
     header_marks,
     list_group,
     list_row,
+    mark_as_ordered,
     marks,
     pass_tests,
     publish_plan,
@@ -178,7 +179,7 @@ def test_half_built_cluster_in_operation_has_no_tick_for_its_build(web, alice, s
 def test_option_that_was_not_built_has_no_marks_of_the_work(web, alice, sound):
     other = add_option(row=sound, by=alice)
     complete_steps(other, alice)
-    submit(open_page(web, "plan-documents-order", other), "Mark as ordered")
+    mark_as_ordered(open_page(web, "plan-documents-order", other))
 
     shown = header_marks(open_page(web, "plan", sound))
 
@@ -301,7 +302,7 @@ def test_order_waits_on_the_supplier_until_the_delivery_date(web, team, alice):
 
 
 def mark_ordered(web, row):
-    return submit(open_page(web, "plan-documents-order", row), "Mark as ordered")
+    return mark_as_ordered(open_page(web, "plan-documents-order", row))
 
 
 def test_order_is_no_acceptance_and_guest_learns_only_that_an_option_was_chosen(web, alice, sound):

@@ -9,7 +9,7 @@ from planner.web.plan import history
 from tests.support.jobs import editing_guest, job_at, open_page
 from tests.support.orders import WEEK, Order
 from tests.support.projects import a_running_project, reloaded, save, with_node
-from tests.support.stages import go_live, publish_plan, submit, upload_report
+from tests.support.stages import go_live, mark_as_ordered, publish_plan, submit, upload_report
 from tests.web.wizard.pages import browser_of
 
 pytestmark = pytest.mark.usefixtures("stub_proposal_pdf")
@@ -86,7 +86,7 @@ def test_edit_of_the_proposal_names_its_price_changes(web, team, alice):
 def test_entries_name_the_option_and_record_an_undo(web, team, alice):
     edits = (with_node("HD-HV1", memory_gib=size) for size in (768, 1024))
     today, _, second = a_running_project(team, alice, *edits)
-    submit(open_page(web, "plan-documents-order", second), "Mark as ordered")
+    mark_as_ordered(open_page(web, "plan-documents-order", second))
     go_live(web, second)
     undo_save(row=reloaded(today), by=alice, number=reloaded(today).version)
 

@@ -19,7 +19,7 @@ from planner.services.teams.members import remove_member
 from tests.support.builders import example
 from tests.support.jobs import job_at
 from tests.support.projects import a_project, accept, current_status, release, reloaded
-from tests.support.stages import submit
+from tests.support.stages import mark_as_ordered, submit
 from tests.web.wizard.pages import browser_of, visit
 
 pytestmark = pytest.mark.django_db
@@ -99,7 +99,7 @@ def test_build_without_a_recorded_order_asks_to_mark_it(web, accepted, alice):
     page = visit(web, url)
     assert page.texts("//h1") == [reminder]
     assert page.follow("Answer questions").path == reverse("plan-questions", args=[accepted.code])
-    submit(page.follow("Open the order"), "Mark as ordered")
+    mark_as_ordered(page.follow("Open the order"))
     assert visit(web, url).texts("//h1") == ["Upload the validation report"]
 
 
