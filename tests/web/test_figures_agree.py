@@ -62,7 +62,8 @@ def test_capacity_meters_match_growth_forecast():
 
     for meter, row in ((memory, rows["Memory"]), (storage, rows["Space"])):
         today, grown, available = meter.amounts
-        assert (row[1] in today, row[3] in grown, row[5] in available) == (True, True, True)
+        limit = meter.remark if meter.kept_free else available
+        assert (row[1] in today, row[3] in grown, row[5] in limit) == (True, True, True)
 
 
 def test_failure_chart_tells_fullest_node_from_total_on_capacity_page():

@@ -155,5 +155,5 @@ def test_client_page_shows_the_accepted_option_with_its_stage(web, team, decided
 
     ((_, _, (line,)),) = page.context["groups"]
     assert (line.row.chosen_option, line.status.stage) == (decided["B"], "accepted")
-    assert line.marks["Proposal"].is_done
+    assert line.stage == "Accepted"
     assert "option B</small>" in page.text

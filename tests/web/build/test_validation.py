@@ -76,8 +76,7 @@ def test_validation_page_lists_predicted_failures_first_with_links_to_plan_field
 
     page = sign_in(alice).get(reverse("plan-validation", args=[row.code]))
 
-    assert "Expect 7 tests to fail" in page.text
-    assert "9 will warn" in page.text
+    assert (page.context["sizes"]["fail"], page.context["sizes"]["warn"]) == (7, 9)
     assert titles(page)["live"]
     assert [group.key for group in page.context["groups"]][:3] == ["fail", "warn", "undecided"]
     failures = page.text.partition('data-match="fail"')[2].partition("</section>")[0]
@@ -101,7 +100,7 @@ def test_viewer_sees_validation_page_without_upload_form(sign_in, bob, example):
 
     page = sign_in(bob).get(reverse("plan-validation", args=[row.code]))
 
-    assert "No report has been uploaded yet." in page.text
+    assert "There is no validation report yet" in page.text
     assert 'type="file"' not in page.text
 
 

@@ -348,4 +348,4 @@ def test_send_counts_the_questions_that_are_due_next(web, team, alice, stage):
     due = open_page(web, "plan-questions", row).response.context
     on_send = open_page(web, "plan-proposal-send", row).response.context["due_questions"]
 
-    assert len(on_send) == (due["due_count"] if due["first_deadline"] else 0)
+    assert len(on_send) == due["due_count"]

@@ -85,10 +85,11 @@ def state(web, row):
     waiting = re.search(r"· (Waiting on .+) since ", texts(page, "//*[@class='eyebrow']")[0])
     ((group, number, (line,)),) = web.get(reverse("plans")).context["groups"]
     # In operation, the heading says since when, and the step follows it.
-    place = "//*[@class='lede']" if line.is_in_operation else "//h1"
+    place = "//*[@class='lede']" if line.job.stage.is_in_operation else "//h1"
     assert (number, texts(page, place)[0].removesuffix(".")) == (1, line.step.title)
     assert (group == "Waiting on others") == bool(waiting)
-    stage = line.state or STAGES[line.status.stage]
+    is_detail = line.stage in ("Design", "Draft proposal", "Published proposal", "Building")
+    stage = STAGES[line.status.stage] if is_detail else line.stage
     return waiting[1] if waiting else group, stage, line.step.title
 
 

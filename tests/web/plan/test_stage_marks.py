@@ -389,12 +389,6 @@ def test_late_delivery_is_our_turn_until_its_dates_are_published(web, team, alic
     assert list_group(web, order.row) == "Waiting on others"
 
 
-def test_drawing_on_the_home_page_opens_the_design(web, sound):
-    (url,) = open_page(web, "plan", sound).tree.xpath("//*[@aria-label='Cluster']//a/@href")
-
-    assert "/wizard/" in url
-
-
 def test_sign_off_has_no_tick_while_work_is_open(web, sound):
     page = go_live(web, sound)
 

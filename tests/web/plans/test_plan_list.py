@@ -304,7 +304,7 @@ def test_price_stays_that_of_accepted_option_when_proposal_is_revised(web, team,
 def test_prices_in_column_have_same_number_of_decimals(web, team, alice, monkeypatch, cents, shown):
     prices = {create_plan(team=team, plan=a_plan(), by=alice).pk: each for each in cents}
     monkeypatch.setattr(
-        plan_lines, "offer_value", lambda e, *_: OfferValue("", prices[e.pk], "EUR")
+        plan_lines, "listed_value", lambda e, _: (OfferValue("", prices[e.pk], "EUR"), False)
     )
 
     ((_, _, lines),) = web.get(reverse("plans")).context["groups"]

@@ -76,7 +76,7 @@ def test_plan_list_shows_verdict_and_next_step_of_plans_without_proposal(web, st
         (half.title, "draft", "Answer the open questions"),
     ]
     assert re.findall(r'data-verdict="(\w+)"', page.text) == ["not_buildable", "incomplete"]
-    assert len(re.findall(r'aria-label="[^"]*Proposal: not started', page.text)) == 2
+    assert [line.stage for line in lines] == ["Design", "Design"]
     assert half.client_name in page.text
 
 
@@ -87,8 +87,7 @@ def test_plan_list_shows_both_project_stage_and_verdict(web, stored, alice):
     page = web.get(reverse("plans"))
 
     ((_, _, lines),) = page.context["groups"]
-    assert [line.marks["Proposal"].summary for line in lines] == ["Draft", "Draft"]
-    assert len(re.findall(r'aria-label="[^"]*Proposal: in progress', page.text)) == 2
+    assert [line.stage for line in lines] == ["Draft proposal", "Draft proposal"]
     assert re.findall(r'data-verdict="(\w+)"', page.text) == ["not_buildable", "incomplete"]
 
 

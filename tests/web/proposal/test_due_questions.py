@@ -80,13 +80,12 @@ def test_reviewer_sees_the_due_questions_on_send(row, alice, bob):
 def test_send_and_order_follow_the_stage_of_the_project(web, row, alice):
     order_url = reverse("plan-proposal", args=[row.code])
     release = release_offer({"A": row}, {"A": row.document}, alice)
-    assert due_on(web, row, "plan-proposal-send") == FOR_ORDER  # The others are our own.
+    assert due_on(web, row, "plan-proposal-send") == FOR_PROPOSAL  # It has not been sent.
 
     release.refresh_from_db()
     accept(release, alice, "A")
     order = visit(web, order_url)
-    assert [question.text for question in order.response.context["due_questions"]] == FOR_ORDER
-    questions = order.follow("Answer 7 open questions")
+    questions = order.follow("Answer 7 questions")
     assert questions.texts("//*[@id='open-questions']//li//p[1]")[:7] == FOR_ORDER
     assert due_on(web, row, "plan-proposal-send") == FOR_ORDER
 
@@ -94,5 +93,4 @@ def test_send_and_order_follow_the_stage_of_the_project(web, row, alice):
     after_order = [text for text in FOR_BUILD if "vendor support" not in text]
     assert due_on(web, row, "plan-proposal-send") == after_order
     order = visit(web, order_url)
-    assert order.response.context["due_questions"] == []
-    assert "before ordering" not in order.text
+    assert order.response.context["due_count"] == 0

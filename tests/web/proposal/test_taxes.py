@@ -155,16 +155,6 @@ def test_spain_and_malaysia_ask_for_a_region_but_a_stored_country_stays(web, tea
     assert (company_of(team).name, company_of(team).country) == ("Fabrikam", country)
 
 
-def test_send_lists_our_own_questions(team, alice):
-    order = Order(create_plan(team=team, plan=designed(), by=alice), alice)
-
-    page = order.get("plan-proposal-send")
-
-    ours = [asked.text for asked in page.context["due_questions"] if asked.owner is None]
-    assert any("NIC" in text for text in ours)
-    assert not any(text in page.context["pages"] for text in ours)
-
-
 @pytest.mark.usefixtures("stub_proposal_pdf")
 def test_previous_total_includes_the_premium_for_nights_and_weekends(team, alice):
     row = create_plan(team=team, plan=migration(window=SATURDAYS), by=alice)

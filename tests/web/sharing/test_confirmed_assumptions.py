@@ -47,7 +47,7 @@ def test_confirmed_size_closes_the_workload_and_growth_without_a_revision(web, a
     assert asked(web, row, "plan-wizard-result") == asked(web, row)
     counted = open_page(web, "plan", row).response.context["frame"].job.questions
     assert sum(counted.values()) == len(before) - 2
-    due = open_page(web, "plan-proposal", row).response.context["due_questions"]
+    due = open_page(web, "plan-proposal-send", row).response.context["due_questions"]
     assert {WORKLOAD, GROWTH}.isdisjoint(question.key for question in due)
     assert "How much will the VMs grow?" not in open_page(web, "plan-questions-send", row).text
     assert reloaded(row).version == 1

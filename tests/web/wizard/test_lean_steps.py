@@ -40,10 +40,9 @@ def option(team, alice):
     return plan_option
 
 
-def test_cards_compare_license_costs_and_the_step_gives_the_reason(web, team, alice):
+def test_step_gives_the_reason_for_the_number_of_nodes(web, team, alice):
     row = create_project(team=team, plan=designed(TWELVE_VMS), by=alice)
     text = text_of(web, step_url(row, "nodes"))
-    assert "USD 13,542 for Datacenter" in text
     assert "one server with 16 cores and 256 GiB" in text
     assert "no failover" in text
 

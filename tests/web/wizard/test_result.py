@@ -157,7 +157,7 @@ def test_missing_site_links_are_asked_for_with_a_link_to_their_grid(web, store):
     page = visit(web, reverse("plan-changes", args=[row.code]))
 
     answer = "//li[contains(., 'site links')]/*[@class='question-answers']/a/@href"
-    (url,) = page.follow("Show all").tree.xpath(answer)
+    (url,) = page.follow("Checks").follow("Open questions").tree.xpath(answer)
     assert "Add site link" in visit(web, url).follow("Site links").text
 
 
