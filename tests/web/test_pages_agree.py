@@ -148,7 +148,7 @@ def test_page_for_the_client_gives_the_figures_that_its_caption_explains(team, a
     assert re.search(r"One server down: Memory \d+%, CPU \d+%", text)
 
 
-def test_schedule_lists_the_handover_under_no_other_task(team, alice, web):
+def test_schedule_does_not_date_the_handover_with_the_last_task(team, alice, web):
     row = create_plan(team=team, plan=migration("vmware_migration"), by=alice)
     *_, last_of_task, handover = all_steps(row.document)
 
@@ -156,4 +156,4 @@ def test_schedule_lists_the_handover_under_no_other_task(team, alice, web):
 
     (place,) = page.texts("//tr[contains(., 'Retire VMware')]//*[contains(text(), 'Steps ')]")
     assert handover.is_handover
-    assert place.endswith(f"to {last_of_task.number}")
+    assert place.endswith(f"{last_of_task.number}, then step {handover.number} at the handover")

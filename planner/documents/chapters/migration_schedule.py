@@ -90,8 +90,6 @@ def _task_positions(change: ChangePlan, all_steps: Sequence[Step]) -> Iterator[t
     preparation: list[int] = []
     previous_key = ""
     for position, step in enumerate(all_steps):
-        if step.is_handover:  # It has days of its own.
-            continue
         if step.task_key in own_keys:
             yield step.task_key, position
         elif previous_key:
@@ -107,6 +105,10 @@ def _task_positions(change: ChangePlan, all_steps: Sequence[Step]) -> Iterator[t
 
 def _place(task: Task, all_steps: Sequence[Step], positions: Sequence[int]) -> str:
     """Name a task's steps. Those that lead up to a wave include its procedure."""
+    *earlier, last = positions
+    if earlier and all_steps[last].is_handover:  # It has days of its own.
+        handover = step_numbers(all_steps, [last])
+        return f"{_place(task, all_steps, earlier)}, then {handover} at the handover"
     later = [position for position in positions if all_steps[position].sold_as]
     if later and task.kind == "move_vms":
         own = step_numbers(all_steps, [position for position in positions if position not in later])

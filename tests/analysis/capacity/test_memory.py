@@ -100,7 +100,7 @@ def test_failover_memory_calculation_assumes_largest_node_fails_and_adds_growth_
         SumLine("Total usable memory", 232, total=True),
         SumLine("Minus failed node HV02", -120),
         SumLine("Remaining with 1 node down", 112, total=True),
-        SumLine("VMs that must restart (6)", 90),
+        SumLine("Highly available VMs (6)", 90),
         SumLine("Growth reserve (10%)", 9),
         SumLine("Required", 99, total=True),
         SumLine("Free", 13, total=True),
