@@ -55,9 +55,9 @@ def test_verdict_at_proposal_stage_ignores_open_questions_that_only_matter_later
 
     assert (cover.title, cover.text) == (
         "Supported if the hardware is certified",
-        "The cluster can be built once the placeholder names and addresses are replaced. Microsoft supports a cluster only if its hardware is "
-        "certified and it passes validation. This verdict is provisional until the open questions "
-        "are answered.",
+        "The cluster can be built once the placeholder names and addresses are replaced. Microsoft "
+        "supports a cluster only if its hardware is certified and it passes validation. This "
+        "verdict is provisional until the open questions are answered.",
     )
 
 

@@ -52,7 +52,7 @@ def test_node_cards_warn_about_counts_that_cannot_lose_a_site():
 
     cards = [count_card(plan, each) for each in NodesForm(plan, {}).counts]
 
-    assert [(e.value, e.is_warning) for e in cards] == [("4", True), ("6", True), ("8", False)]
+    assert [(e.value, bool(e.warning)) for e in cards] == [("4", True), ("6", True), ("8", False)]
 
 
 def test_listing_a_recovery_site_does_not_enlarge_nodes_that_are_in_no_site():

@@ -140,7 +140,7 @@ def test_project_stage_and_next_step_are_updated_at_each_step_from_draft_to_in_o
     client.post(f"/s/{token}/", {"reply": "accepted", "is_order": "on", **KAREN})
     to_order = ("Action required", "Accepted", "Answer the open questions, then order the hardware")
     assert state(web, row) == to_order
-    assert re.search(r"Answer \d+ open questions before ordering", web.get(url, follow=True).text)
+    assert re.search(r"Answer \d+ questions before the order", web.get(url, follow=True).text)
     (heading,) = texts(web.get(reverse("plan-questions", args=[row.code])), "//h1")
     assert heading.endswith("questions to answer before the order")
     page = web.get(reverse("plan", args=[row.code]))
