@@ -162,7 +162,7 @@ def design_cluster(reader: Reader) -> None:
         group.get_by_role("radio", name="Certified", exact=True).check()
     reader.wait_for_update()
     reader.continue_to("Build plan")
-    reader.see("Supported", "The cluster can be built as planned.")
+    reader.see("Supported", "once the placeholder names and addresses are replaced")
     reader.take_picture("build-plan-step")
 
 
@@ -235,9 +235,7 @@ def accept_as_client(reader: Reader, link: str) -> None:
 def order_and_build(reader: Reader) -> None:
     reader.open_stage("Order")
     reader.take_picture("order")
-    reader.find_in_tutorial("**Mark as ordered**")
-    reader.page.get_by_role("button", name="Mark as ordered").click()
-    reader.follow("Yes, it is ordered")
+    reader.follow("Mark as ordered")
     reader.open_stage("Build")
     with reader.page.expect_navigation():
         reader.page.get_by_role("link", name=re.compile(r"^\d? ?Steps\b")).first.click()
