@@ -11,7 +11,6 @@ from django.utils import timezone
 
 from planner import rules
 from planner.models import Plan as PlanRow, Release, SectionDocument
-from planner.models.rule_reports import report_on
 from planner.rules import check, pack_version
 from planner.services.plans import stored_plan, verdicts
 from planner.services.plans.saving import create_plan, save_plan
@@ -28,7 +27,6 @@ OTHER = replace(PLAN, nodes=(a_node("HV01"), a_node("HV02")))
 @pytest.fixture(autouse=True)
 def _nothing_kept():
     stored_plan.plan_of.cache_clear()
-    report_on.cache_clear()
 
 
 @pytest.fixture
@@ -64,7 +62,6 @@ def test_plan_list_loads_despite_concurrently_deleted_plan(row, alice, sign_in):
     PlanRow.objects.update(rule_pack="older")
     SectionDocument.objects.all().delete()
     stored_plan.plan_of.cache_clear()
-    report_on.cache_clear()
 
     assert sign_in(alice).get(reverse("plans")).status_code == 200
 
