@@ -12,6 +12,7 @@ from planner.analysis.placement.after_failure import place_after_failure
 from planner.change_plan.new_cluster.waves import migration_waves
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
+from planner.documents.build_steps import numbered
 from planner.documents.build_steps.vm_data import vm_groups
 from planner.documents.proposal.english.words import money
 from planner.documents.proposal.failures import maintenance_outcomes
@@ -242,3 +243,11 @@ def test_page_of_a_client_waits_for_the_current_price(web, team, drafted):
 
     cents = total(read_offer(current_offer(drafted.first)), "A")
     assert page.texts("//td[@class='num']") == [money(cents, None, exact=True)]
+
+
+def test_print_view_reuses_the_findings_and_the_steps(web, sold):
+    def view():
+        open_page(web, "plan-documents-print", sold)
+
+    assert calls(view, numbered) == [2]  # with and without dates
+    assert calls(view, check, numbered) == [1, 0]  # The advice runs its own check.
