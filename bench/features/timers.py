@@ -4,6 +4,7 @@ import os
 import subprocess
 import sys
 import time
+from collections import deque
 from collections.abc import Callable
 from functools import partial
 from itertools import count
@@ -124,5 +125,5 @@ def _check(response: Any) -> Any:
     if response.status_code >= 300:
         raise RuntimeError(f"{response.request['PATH_INFO']} answered {response.status_code}.")
     if response.streaming:
-        b"".join(response.streaming_content)
+        deque(response.streaming_content, maxlen=0)
     return response
