@@ -8,10 +8,16 @@ import pytest
 from planner.change_plan import change_plan
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.quick_start import quick_start
+from planner.documents.build_progress import step_progress
 from planner.documents.build_steps.handover import rolling_restart
+from planner.offers.schedule import calendar
+from planner.services.offers.drafts import draft
+from planner.services.offers.finished_tasks import finished_tasks
+from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
+from planner.services.project_schedule import project_schedule
 from planner.web.stages.job import Job
-from tests.support.jobs import client_link, job_at, main_text, open_link, open_page
+from tests.support.jobs import client_link, complete_steps, job_at, main_text, open_link, open_page
 from tests.support.orders import Order
 from tests.support.printed_jobs import all_steps, migration
 from tests.support.projects import a_running_project, reloaded
@@ -157,3 +163,20 @@ def test_schedule_does_not_date_the_handover_with_the_last_task(team, alice, web
     (place,) = page.texts("//tr[contains(., 'Retire VMware')]//*[contains(text(), 'Steps ')]")
     assert handover.is_handover
     assert place.endswith(f"{last_of_task.number}, then step {handover.number} at the handover")
+
+
+def test_preparation_that_is_done_early_moves_neither_the_order_nor_the_delivery(team, alice):
+    plan = quick_start({"client": "Fabrikam", "scenario": "vmware_migration"})
+    row = job_at("ordered", team, alice, plan)
+
+    def drafted_ends():
+        current = reloaded(row)
+        offer = draft(current, read_offer(current_offer(current)), alice).prepared.proposal.offer
+        return [phase.end for phase in calendar(offer).phases]
+
+    promised = drafted_ends()
+    complete_steps(row, alice, slice(len(step_progress(row.document, [])[0].tasks)))
+
+    assert finished_tasks(reloaded(row))[0].key == "prepare"
+    assert drafted_ends() == promised
+    assert [phase.end for phase in project_schedule(reloaded(row)).phases.phases] == promised
