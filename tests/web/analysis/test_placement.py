@@ -30,7 +30,10 @@ def cluster(*vms, nodes=3, memory_gib=72):
 def test_vms_of_failed_node_are_listed_first(page_of):
     page = page_of(cluster(a_vm("WEB", count=6, memory_gib=8, vcpus=2)), down="hv01")
 
-    assert page.context["placement_answer"] == ("With HV01 down, 2 VMs are affected. All VMs fit.")
+    assert (
+        page.context["placement_answer"]
+        == "With HV01 down, 2 VMs are affected. All VMs fit at today's size."
+    )
     first, second, *others = page.context["vms"]
     assert {before for *_, before in (first, second)} == {"HV01"}
     assert {before == host for *_, host, before in others} == {True}
