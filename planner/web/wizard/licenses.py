@@ -119,7 +119,7 @@ class LicenseQuestions:
         self.summary = "" if self.form.errors else " ".join(sentences)
 
 
-def _license_cost(plan: Plan, edition: Edition) -> str:
+def license_cost(plan: Plan, edition: Edition) -> str:
     """Return the list price of the licenses to buy in an edition, or "" if it is not known."""
     has_many_vms = total_load(plan).vms > MAX_COMPARED_VMS
     if edition not in EDITIONS or (edition == "standard" and has_many_vms):
@@ -157,7 +157,7 @@ def _describe_order(plan: Plan, *, with_costs: bool) -> Iterator[str]:
         yield reason
     if not to_buy or plan.has_storage("storage_spaces_direct"):
         return
-    if with_costs and all(costs := [_license_cost(plan, edition) for edition in EDITIONS]):
+    if with_costs and all(costs := [license_cost(plan, edition) for edition in EDITIONS]):
         yield f"At list prices, the licenses to buy cost {and_list(costs)}."
     is_assured = plan.licenses and plan.licenses.kind == "software_assurance"
     if is_assured and any(windows_guests(plan).values()):
