@@ -114,7 +114,7 @@ def _proposal_step(row: PlanRow, value: OfferValue | None) -> NextStep:
         return NextStep("Finish the proposal", text, "Show open items", url, certification_link)
     title = f"Send the proposal to {row.client_name}"
     advice = CERTIFICATION_OPEN if certification_link else "Publish it to get the client link."
-    text = f"It is priced and ready. {advice}"
+    text = f"The proposal is ready. {advice}"
     return NextStep(title, text, "Review and send", url, certification_link, publishes="proposal")
 
 
