@@ -8,10 +8,17 @@ from functools import cache
 from pathlib import Path
 
 from planner.core.lifecycle import last_lifecycle_change
+from planner.paths import PACKAGE, source_files
 from planner.rules.base import PACK_DATE
 
-PLANNER = Path(__file__).resolve().parent.parent
-PACK_FOLDERS = ("analysis", "core", "data", "former_wording", "rules", "schema")
+PACK_FOLDERS = (
+    "planner/analysis",
+    "planner/core",
+    "planner/data",
+    "planner/former_wording",
+    "planner/rules",
+    "planner/schema",
+)
 
 
 def pack_version(today: str = "") -> str:
@@ -26,15 +33,11 @@ def pack_version(today: str = "") -> str:
 
 
 @cache
-def _digest(planner: Path = PLANNER) -> str:
-    """Return a short hash of the code and data that verdicts depend on.
-
-    It covers all code and data files in ``PACK_FOLDERS`` below the package directory ``planner``.
-    """
+def _digest(root: Path = PACKAGE.parent) -> str:
+    """Return a short hash of the code and data that verdicts depend on."""
     digest = hashlib.sha256()
     for folder in PACK_FOLDERS:
-        for file in sorted((planner / folder).rglob("*")):
-            if file.suffix in (".py", ".json", ".csv"):
-                digest.update(file.relative_to(planner).as_posix().encode())
-                digest.update(file.read_bytes())
+        for file in source_files(root / folder):
+            digest.update(file.relative_to(root).as_posix().encode())
+            digest.update(file.read_bytes())
     return digest.hexdigest()[:10]

@@ -13,13 +13,15 @@ from planner import plan_json, rules
 from planner.core.accepted_findings import move_accepted, subject_state
 from planner.core.plan import VERSIONS
 from planner.core.subject_labels import field_at, subject_label
+from planner.paths import source_files
 from planner.rules import RULES, Level, check, pack_version
 from planner.rules.base import Problem, Rule
 from planner.rules.facts import facts
-from planner.rules.pack import PACK_FOLDERS, PLANNER, _digest
+from planner.rules.pack import PACK_FOLDERS, _digest
 from planner.schema import AcceptedFinding
 from planner.validation.forecast import TESTS
 from tests.support.builders import EXAMPLES, a_plan, example
+from tests.support.commands import ROOT
 
 FILES = sorted(EXAMPLES.glob("*.json"))
 UNPUBLISHED = ("practice", "derived")
@@ -236,22 +238,30 @@ def test_rule_pack_version_consists_of_date_and_hash():
 
 
 def test_rules_import_only_modules_from_rule_pack_folders():
-    code = "import sys, planner.rules; print(*(m for m in sys.modules if m.startswith('planner.')))"
+    code = (
+        "import sys, planner.rules; "
+        "print(*(m.__file__ for name, m in sys.modules.items() if name.startswith('planner.')))"
+    )
     loaded = subprocess.run(
-        [sys.executable, "-c", code], cwd=PLANNER.parent, check=True, capture_output=True, text=True
+        [sys.executable, "-c", code], cwd=ROOT, check=True, capture_output=True, text=True
     ).stdout.split()
-    folders = {name.split(".")[1] for name in loaded}
+    in_the_pack = {file for folder in PACK_FOLDERS for file in source_files(ROOT / folder)}
+    others = {Path(file).name for file in loaded if Path(file) not in in_the_pack}
 
-    assert folders
-    assert folders <= set(PACK_FOLDERS)
+    assert others - {"__init__.py"} == {"paths.py"}
+
+
+def test_rule_pack_hash_fails_if_a_folder_is_missing(tmp_path):
+    with pytest.raises(FileNotFoundError):
+        _digest(tmp_path)
 
 
 @pytest.mark.parametrize("folder", PACK_FOLDERS)
 def test_editing_file_in_any_rule_pack_folder_changes_rule_pack_hash(folder, tmp_path):
     for each in PACK_FOLDERS:
-        shutil.copytree(PLANNER / each, tmp_path / "one" / each)
+        shutil.copytree(ROOT / each, tmp_path / "one" / each)
     shutil.copytree(tmp_path / "one", tmp_path / "other")
-    changed = next((tmp_path / "other" / folder).rglob("*.json" if folder == "data" else "*.py"))
+    changed = source_files(tmp_path / "other" / folder)[0]
     changed.write_text(changed.read_text() + "\n")
 
     assert _digest(tmp_path / "one") == _digest()

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from planner.documents.html import STEPS_STYLE, STYLE
+from planner.paths import source_files
 from planner.rules.pack import PACK_FOLDERS
 from planner.services.documents import cache_key
 from planner.services.documents.cache_key import (
@@ -35,12 +36,10 @@ def test_document_cache_key_depends_on_every_project_module_that_pdf_process_imp
     command = [sys.executable, "-c", LOADED]
     loaded = subprocess.run(command, cwd=ROOT, check=True, capture_output=True, text=True).stdout
     ours = {Path(each) for each in loaded.split() if Path(each).is_relative_to(ROOT / "planner")}
-    in_the_pack = {
-        each for each in ours if each.relative_to(ROOT / "planner").parts[0] in PACK_FOLDERS
-    }
+    in_the_pack = {file for folder in PACK_FOLDERS for file in source_files(ROOT / folder)}
 
     assert ours - in_the_pack - set(document_source_files()) == set()
-    assert ROOT / "planner" / "diagrams" / "svg.py" in ours
+    assert ROOT / "planner/diagrams/svg.py" in ours
 
 
 def test_document_cache_key_covers_the_printed_style_sheets():
@@ -55,20 +54,21 @@ def test_library_version_change_changes_document_cache_key(monkeypatch):
     assert document_format() != before
 
 
-@pytest.mark.parametrize("place", PRINTED_FROM, ids=lambda place: "/".join(place))
-def test_rendering_source_file_change_changes_document_cache_key(place, monkeypatch, tmp_path):
-    folder = place[0]
-    files = [each for each in document_source_files() if each.is_relative_to(ROOT / folder)]
-    for file in files:
-        copy = tmp_path / file.relative_to(ROOT)
-        copy.parent.mkdir(parents=True, exist_ok=True)
-        copy.write_bytes(file.read_bytes())
+def test_editing_a_source_file_changes_document_cache_key(monkeypatch, tmp_path):
+    template = tmp_path / "templates/documents/page.html"
+    template.parent.mkdir(parents=True)
+    template.write_text("<p>")
     monkeypatch.setattr(cache_key, "ROOT", tmp_path)
-    monkeypatch.setattr(cache_key, "PRINTED_FROM", (place,))
-    document_format.cache_clear()
+    monkeypatch.setattr(cache_key, "PRINTED_FROM", ("templates/documents",))
     before = document_format()
-    changed = next(document_source_files())
-    changed.write_bytes(changed.read_bytes() + b"\n")
+    template.write_text("<p>\n")
     document_format.cache_clear()
 
     assert document_format() != before
+
+
+def test_document_cache_key_fails_if_a_source_is_missing(monkeypatch):
+    monkeypatch.setattr(cache_key, "PRINTED_FROM", (*PRINTED_FROM, "templates/gone"))
+
+    with pytest.raises(FileNotFoundError):
+        document_format()

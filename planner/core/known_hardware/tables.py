@@ -3,14 +3,14 @@
 import csv
 from collections.abc import Iterator, Mapping
 from functools import cache
-from pathlib import Path
 from typing import Literal, NamedTuple
 
 from planner.core.labels import choices
+from planner.paths import DATA
 
 Vendor = Literal["intel", "amd"]
 
-FOLDER = Path(__file__).resolve().parents[2] / "data" / "hardware"
+FOLDER = DATA / "hardware"
 VENDOR_NAMES: Mapping[str, str] = choices("Processor", "vendor")
 VENDORS: Mapping[str, Vendor] = {"intel": "intel", "amd": "amd"}
 CACHED_NAMES = 1024
