@@ -7,7 +7,7 @@ from pathlib import Path
 
 from planner import plan_json
 from planner.core.plan import Plan
-from planner.schema import Interface, Node, Vm
+from planner.engine.schema import Interface, Node, Vm
 
 EXAMPLE = Path(__file__).resolve().parent.parent / "planner" / "examples" / "iscsi-6node-2022.json"
 

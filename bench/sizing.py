@@ -20,8 +20,8 @@ from statistics import median
 
 from bench.vm_import import build_rvtools_workbook, own_server, seconds as cpu_seconds
 from planner.core.plan import Plan
+from planner.engine.schema import CapacityPolicy, Storage
 from planner.importers.server_list import ServerOffer
-from planner.schema import CapacityPolicy, Storage
 from planner.sizing.node_count import Workload
 from planner.sizing.prices import LICENSE_PRICES
 from planner.sizing.server_choice import compare_servers

@@ -28,8 +28,8 @@ from planner.core.plan import Plan
 from planner.designer.answering import answers_of, change_answers, derive
 from planner.designer.questions.answers import default_answers
 from planner.designer.stages.vms import vm_row
+from planner.engine.schema import Vm
 from planner.importers.vms.files import read_inventory
-from planner.schema import Vm
 from planner.sizing.vms import imported_plan
 from tests.support.pages import form_data
 

@@ -18,7 +18,7 @@ from planner.analysis.resiliency import (
 )
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan, at_least
-from planner.schema import Node
+from planner.engine.schema import Node
 
 Groups = Mapping[str, tuple[str, ...]]  # the names of the nodes in each site, rack or chassis
 RACKS_OF_A_CAMPUS = 2

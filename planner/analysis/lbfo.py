@@ -1,8 +1,8 @@
 """Finds the LBFO teams on which Windows refuses to create a virtual switch (fact TEAM-12)."""
 
 from planner.core.plan import Plan, at_least
-from planner.schema import NicTeam
-from planner.schema.fields import Version
+from planner.engine.schema import NicTeam
+from planner.engine.schema.fields import Version
 
 
 def refused_teams(plan: Plan, version: Version) -> list[NicTeam]:

@@ -11,7 +11,7 @@ from planner.core.caching import once_per_plan
 from planner.core.paths import path
 from planner.core.plan import Connection, Plan, at_least
 from planner.core.renaming import rename_all_references
-from planner.schema import Network, Nic, Node, VirtualSwitch
+from planner.engine.schema import Network, Nic, Node, VirtualSwitch
 
 INTENT_SWITCH_NAME = re.compile(r"(?:Converged|Compute)Switch\((?P<intent>.+)\)", re.IGNORECASE)
 STORAGE = {"smb", "cluster", "live_migration"}  # the traffic that a storage intent carries

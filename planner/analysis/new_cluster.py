@@ -15,8 +15,8 @@ from planner.core.labels import version_name
 from planner.core.paths import Names, parts_at
 from planner.core.plan import VERSIONS, Plan, at_least
 from planner.core.vms import disks_by_volume
-from planner.schema import StorageArray, Volume
-from planner.schema.fields import Version, same_name
+from planner.engine.schema import StorageArray, Volume
+from planner.engine.schema.fields import Version, same_name
 
 NEEDS_NEW_CLUSTER = "This change needs a new cluster beside the old one, because {}."
 SEPARATE_STORAGE = "the old and the new servers cannot reach each other's storage"

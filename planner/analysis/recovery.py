@@ -16,8 +16,8 @@ from planner.core.formatting import pluralize
 from planner.core.plan import Plan, at_least
 from planner.core.quantities import GB_PER_GIB
 from planner.core.vms import vm_by_name
-from planner.schema import RecoveryGroup, Vm
-from planner.schema.fields import Version, same_name
+from planner.engine.schema import RecoveryGroup, Vm
+from planner.engine.schema.fields import Version, same_name
 
 HOUR, DAY, YEAR = 60, 24 * 60, 365 * 24 * 60  # in minutes
 USABLE = 0.7  # the share of a link's bandwidth that replication may use

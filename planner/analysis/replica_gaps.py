@@ -13,7 +13,7 @@ from planner.analysis.plan_field import PlanField
 from planner.core.hosted_arrays import is_hosted
 from planner.core.paths import path
 from planner.core.plan import Plan
-from planner.schema import StorageArray
+from planner.engine.schema import StorageArray
 
 
 def takeover_gaps(plan: Plan, failure: FailureResult) -> tuple[PlanField, ...]:

@@ -3,7 +3,7 @@
 from typing import Literal
 
 from planner.core.plan import Plan
-from planner.schema import Volume
+from planner.engine.schema import Volume
 
 FOR_TWO_SERVERS = ("nested_two_way_mirror", "nested_mirror_accelerated_parity")
 RACK_LEVEL = "rack_level_nested_mirror"  # two copies in each of two racks (S2D-30)

@@ -6,7 +6,7 @@ from ipaddress import ip_address
 
 from planner.analysis.connections.subnets import Address
 from planner.core.plan import PlacedAddress, Plan
-from planner.schema import Network, Node, StorageArray, Switch, Vm
+from planner.engine.schema import Network, Node, StorageArray, Switch, Vm
 
 
 def computer_names(plan: Plan) -> tuple[str, ...]:

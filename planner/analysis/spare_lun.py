@@ -3,7 +3,7 @@
 from planner.analysis.quorum.witness_advice import BLOCK_STORAGE
 from planner.core.plan import Plan
 from planner.core.vms import disks_by_volume
-from planner.schema import TaskEdit, Volume
+from planner.engine.schema import TaskEdit, Volume
 
 # Stored plans mark this default by its reason, so the reason must not be reworded.
 ONLY_SPARE_LUN = TaskEdit(

@@ -12,7 +12,7 @@ from planner.core.formatting import and_list, gib, pluralize
 from planner.core.name_ranges import list_items, natural_sorted
 from planner.core.plan import Plan
 from planner.core.vms import is_average_vm
-from planner.schema import Vm
+from planner.engine.schema import Vm
 
 PLURAL_NAME = re.compile(r"(?<!Window)(?<!s)s$")  # "File servers", but not "Windows" or "Access"
 

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import combinations
 
-from planner.schema.migration import Criticality
+from planner.engine.schema.migration import Criticality
 
 ORDER: tuple[Criticality, ...] = ("low", "medium", "high")
 MAX_IN_PILOT = 10  # VMs

@@ -6,7 +6,7 @@ from planner.as_built.classification import (
 )
 from planner.comparison.change_lines import item_name
 from planner.comparison.changes import Change
-from planner.schema import Vm
+from planner.engine.schema import Vm
 
 # The build script that sets a planned value again, by field, part or list.
 SCRIPTS = {

@@ -6,7 +6,6 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from planner import schema
 from planner.as_built.classification import (
     CHANGED,
     RESIZED,
@@ -33,6 +32,7 @@ from planner.core.grouping import by_key
 from planner.core.health import without_health
 from planner.core.plan import Plan
 from planner.core.sections import TITLES
+from planner.engine import schema
 from planner.importers.cluster_report import (
     ClusterReport,
     RemarkKind,

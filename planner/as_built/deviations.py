@@ -34,9 +34,9 @@ from planner.core.paths import interleaved_path, names_in, path
 from planner.core.plan import Plan
 from planner.core.structure import member_name
 from planner.core.vms import volumes_of
+from planner.engine.schema import Interface, Nic, Node, Vm
 from planner.importers.cluster_report import Remark, RemarkKind, UnevenValue
 from planner.rules import Level
-from planner.schema import Interface, Nic, Node, Vm
 
 MAX_SINGLE_ITEMS = 20  # objects reported individually; more are combined into one line
 

@@ -5,7 +5,7 @@ from typing import Any
 from planner.comparison.change_lines import item_name
 from planner.core.formatting import join_names, value_text
 from planner.core.labels import label, lower_first
-from planner.schema import Interface
+from planner.engine.schema import Interface
 
 # Sentence templates for the value found on the cluster, by field. The keys ``on`` and ``off`` are
 # for booleans, and ``none`` is for a missing value. A choice can have its own key, and "" is for

@@ -40,7 +40,7 @@ from planner.core.paths import parts_at
 from planner.core.plan import Plan, at_least
 from planner.core.rooms import rooms_of
 from planner.core.vms import MIN_VM_VERSION, has_shared_disk
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 
 ALL_VMS = "Get-VM -ComputerName (Get-ClusterNode).Name"
 

@@ -15,7 +15,7 @@ from planner.change_plan.states import States
 from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
-from planner.schema import Nic, Node, StorageArray
+from planner.engine.schema import Nic, Node, StorageArray
 
 LIVE_MIGRATION = "live migration"
 

@@ -10,7 +10,7 @@ from planner.core.formatting import date, pluralize
 from planner.core.labels import version_name
 from planner.core.lifecycle import SUPPORT
 from planner.core.plan import Plan
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 from planner.vm_moves.choices import subscription_end
 
 

@@ -9,7 +9,7 @@ from planner.core.labels import label, lower_first
 from planner.core.paths import Names, is_within, item_names_in, owner_class, path
 from planner.core.plan import Plan
 from planner.core.structure import KEYS, UNSET, shape_of
-from planner.schema.field_info import FieldInfo, field_infos
+from planner.engine.schema.field_info import FieldInfo, field_infos
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,7 @@ from planner.change_plan.model import Task
 from planner.core.device_ids import new_ids, running_ids
 from planner.core.paths import names_in
 from planner.core.plan import Plan
-from planner.schema import OwnTask
+from planner.engine.schema import OwnTask
 
 RENAME = "rename"
 TYPED_REPAIR = "repair.other"  # for the fault that a user has described

@@ -12,7 +12,7 @@ from planner.change_plan.repairs import prepared_cluster
 from planner.change_plan.work import RetireCluster
 from planner.core.formatting import gib, join_names
 from planner.core.plan import Plan
-from planner.schema import Volume
+from planner.engine.schema import Volume
 
 # Smaller differences come from rounded sizes, metadata and a few ISO files.
 MIN_LEFTOVER_GIB = 100

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from planner.analysis.connections.storage_paths import StoragePath, direct_cable, network_of, paths
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.schema import ArrayPort, Node, StorageArray
+from planner.engine.schema import ArrayPort, Node, StorageArray
 
 Inference = tuple[str, ...]
 

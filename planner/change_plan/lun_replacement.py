@@ -10,8 +10,8 @@ from planner.change_plan.vm_files import reformatted_volumes
 from planner.change_plan.work import MoveStorage, VolumeChange, Work
 from planner.core.formatting import gib
 from planner.core.plan import Plan
-from planner.schema import Volume
-from planner.schema.fields import same_name
+from planner.engine.schema import Volume
+from planner.engine.schema.fields import same_name
 
 
 def reformatted_luns(today: Plan, target: Plan) -> Iterator[VolumeChange]:

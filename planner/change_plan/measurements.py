@@ -7,7 +7,7 @@ from planner.analysis.capacity.volume_space import volume_spaces
 from planner.core.baseline import existing_device
 from planner.core.paths import change_part, path
 from planner.core.plan import Plan
-from planner.schema import Node
+from planner.engine.schema import Node
 
 
 def with_measurements_after(change: Plan) -> Plan:

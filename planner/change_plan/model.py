@@ -27,8 +27,8 @@ from planner.change_plan.work import (
 )
 from planner.core.formatting import and_list, gib, hours, pluralize
 from planner.core.name_ranges import natural_sorted
+from planner.engine.schema import Network
 from planner.rules.report import Finding
-from planner.schema import Network
 
 __all__ = [
     "DOWNTIME_LABELS", "ChangePlan", "Confirmation", "DomainOutage", "Downtime", "NewCluster",

@@ -30,8 +30,8 @@ from planner.core.added_parts import new_gpus
 from planner.core.hosted_arrays import storage_vms
 from planner.core.paths import Names, find_item
 from planner.core.plan import VERSIONS, Plan, at_least
-from planner.schema import Node, StorageArray
-from planner.schema.fields import Version
+from planner.engine.schema import Node, StorageArray
+from planner.engine.schema.fields import Version
 
 CAPACITY_FIELDS = ("memory_gib", "numa_nodes", "processor")
 CONNECTION_FIELDS = (

@@ -22,7 +22,7 @@ from planner.change_plan.work import (
 )
 from planner.core.paths import Names, find_item
 from planner.core.plan import Plan
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 
 COMPATIBILITY_MODE = "live_migration/processor_compatibility"
 NETWORK_ROLES = ("networks/*/cluster_use", "networks/*/metric", "networks/*/purposes")

@@ -15,7 +15,7 @@ from planner.core.baseline import devices, renamed_baseline
 from planner.core.caching import once_per_plan
 from planner.core.device_ids import DevicePath, device_ids
 from planner.core.plan import Plan
-from planner.schema import OwnWork
+from planner.engine.schema import OwnWork
 
 
 class DeviceOutline(NamedTuple):

@@ -22,8 +22,8 @@ from planner.change_plan.work import Own, Validate
 from planner.core.formatting import shortened
 from planner.core.grouping import by_key
 from planner.core.typed_lists import list_items
-from planner.schema import OwnTask, OwnWork, TaskEdit
-from planner.schema.work import StatedDowntime
+from planner.engine.schema import OwnTask, OwnWork, TaskEdit
+from planner.engine.schema.work import StatedDowntime
 
 MAX_SUMMARY_LENGTH = 160
 STATED_DOWNTIMES: tuple[StatedDowntime, ...] = ("none", "some", "all")

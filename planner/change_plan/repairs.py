@@ -19,8 +19,8 @@ from planner.core.health import (
 from planner.core.lasting_faults import subject_after
 from planner.core.paths import is_within, path
 from planner.core.plan import Plan
-from planner.schema import Observation
-from planner.schema.health import FaultKind
+from planner.engine.schema import Observation
+from planner.engine.schema.health import FaultKind
 
 # Despite these faults, the VMs can still leave the hardware that a change retires.
 ENDED_BY_REPLACEMENT = ("witness_offline", "path_lost", "link_down", "session_not_persistent")

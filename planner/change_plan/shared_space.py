@@ -17,7 +17,7 @@ from planner.core.formatting import gib
 from planner.core.name_series import next_name
 from planner.core.paths import with_value
 from planner.core.plan import Plan
-from planner.schema import Volume
+from planner.engine.schema import Volume
 
 TEST_VOLUME_GIB = 64  # for the test VM and its ISO file
 

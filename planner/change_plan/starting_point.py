@@ -17,7 +17,7 @@ from planner.core.health import without_health
 from planner.core.paths import Names, find_item, map_parts, part_at, parts_at
 from planner.core.plan import Plan
 from planner.core.rename_detection import apply_renames, find_renames
-from planner.schema import Node
+from planner.engine.schema import Node
 
 RENAMABLE_LISTS = (("sites",), ("virtual_switches",), ("storage", "volumes"), ("vms",))
 # The designer guesses these from the Windows Server version, but an upgrade changes none of them.

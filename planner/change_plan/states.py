@@ -10,7 +10,7 @@ from planner.change_plan.work import Work
 from planner.core.paths import Names
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
-from planner.schema import NicTeam, Node, VirtualSwitch
+from planner.engine.schema import NicTeam, Node, VirtualSwitch
 
 Edits = Mapping[Names, Any]  # new values by path, where None removes a list item
 

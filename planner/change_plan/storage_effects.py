@@ -13,7 +13,7 @@ from planner.core.caching import once_per_plan
 from planner.core.formatting import join_names
 from planner.core.paths import find_item, path
 from planner.core.plan import Plan
-from planner.schema import StorageArray, Volume
+from planner.engine.schema import StorageArray, Volume
 
 
 def vms_on(plan: Plan, volumes: Collection[Volume]) -> list[str]:

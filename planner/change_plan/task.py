@@ -17,7 +17,7 @@ from planner.change_plan.timetable import AS_SOON_AS_POSSIBLE, date_range, days_
 from planner.change_plan.work import AddNode, Kind, Own, RetireCluster, VisitNode, Work
 from planner.core.formatting import and_list, pluralize
 from planner.core.plan import Plan
-from planner.schema.work import Neighbor
+from planner.engine.schema.work import Neighbor
 
 Downtime = Literal["none", "some", "all", "unknown"]
 DomainOutage = Literal["certain", "possible"]

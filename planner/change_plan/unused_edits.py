@@ -9,7 +9,7 @@ from planner.change_plan.new_cluster.wave_warnings import migrated_plan, wave_wa
 from planner.change_plan.timetable import Timetable
 from planner.change_plan.window_groups import are_kept_together
 from planner.core.formatting import join_names
-from planner.schema import FixedWave, OwnTask, OwnWork, TaskEdit
+from planner.engine.schema import FixedWave, OwnTask, OwnWork, TaskEdit
 
 
 def _known_keys(change: ChangePlan) -> set[str]:

@@ -5,8 +5,8 @@ from planner.core.formatting import choice
 from planner.core.labels import version_name
 from planner.core.paths import path
 from planner.core.plan import VERSIONS, Plan, at_least
-from planner.schema import NicTeam, Node
-from planner.schema.work import UpgradeMethod
+from planner.engine.schema import NicTeam, Node
+from planner.engine.schema.work import UpgradeMethod
 
 EDITIONS = ("hyper_v_server", "standard", "enterprise", "datacenter", "datacenter_azure")  # rising
 

@@ -6,7 +6,7 @@ from planner.change_plan.model import ChangePlan, Task, task_numbers
 from planner.change_plan.work import UpgradeWindows
 from planner.core.formatting import and_list
 from planner.core.labels import version_name
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 
 
 def is_in_place(task: Task) -> bool:

@@ -24,7 +24,7 @@ from planner.change_plan.work import (
     Work,
 )
 from planner.core.plan import Plan
-from planner.schema import Hba
+from planner.engine.schema import Hba
 
 
 def full_validation(target: Plan, tasks: Sequence[Task]) -> tuple[FullValidation, Effect] | None:

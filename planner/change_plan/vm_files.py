@@ -10,7 +10,7 @@ from planner.change_plan.work import DiskMove, Manual, VolumeChange
 from planner.core.paths import find_item
 from planner.core.plan import Plan
 from planner.core.vms import has_shared_disk
-from planner.schema import Volume
+from planner.engine.schema import Volume
 
 FIXED_AT_CREATION = (
     "storage/volumes/*/allocation_unit_kib",

@@ -7,7 +7,7 @@ from planner.core.guest_os import parse_guest_os
 from planner.core.plan import Plan, at_least
 from planner.core.unread_nodes import unread_nodes
 from planner.core.vms import is_outdated
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 
 MIN_DYNAMIC_MODE_VERSION = 10.0  # for dynamic processor compatibility (fact CPU-11)
 

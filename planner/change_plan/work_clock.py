@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from planner.core.maintenance_window import next_window
 from planner.core.working_days import DAY, WorkingDays
-from planner.schema import MaintenanceWindow
+from planner.engine.schema import MaintenanceWindow
 
 OPENING_TIME, CLOSING_TIME = time(9), time(17)
 TASK_MINUTES_PER_DAY = 360  # which leaves time for coordination and delays

@@ -10,7 +10,7 @@ from planner.cli.files import UnusableError, errors_about, read_plan, write_outp
 from planner.cli.options import add_format_option, add_plan_argument
 from planner.cli.output import OK, print_json, print_lines
 from planner.core.formatting import pluralize
-from planner.schema.fields import normalize_date
+from planner.engine.schema.fields import normalize_date
 
 BLOCKED = 1
 NO_BASELINE = (

@@ -22,11 +22,11 @@ from planner.core.labels import label
 from planner.core.plan import Plan
 from planner.core.subject_labels import field_at
 from planner.documents.chapters.verdict_reason import WITH_RISKS, decisive_questions, verdict_label
+from planner.engine.schema.fields import normalize_date
 from planner.rules import Level, Report, TeamPolicy
 from planner.rules.causes import group_by_cause
 from planner.rules.policy_file import read_policy
 from planner.rules.stages import STAGES
-from planner.schema.fields import normalize_date
 
 NOT_ACCEPTABLE = 1
 FAIL_ON = {  # worst first: each includes those before it

@@ -22,6 +22,7 @@ from planner.cli.files import UnusableError, errors_about, read_bytes, read_plan
 from planner.cli.options import add_format_option
 from planner.core.formatting import LEVEL_WORDS
 from planner.core.plan import Plan
+from planner.engine.schema.fields import normalize_date
 from planner.importers.cluster_report import (
     ClusterReport,
     NotAClusterReportError,
@@ -30,7 +31,6 @@ from planner.importers.cluster_report import (
     read_cluster_report,
 )
 from planner.importers.cluster_report.report import MAX_BYTES
-from planner.schema.fields import normalize_date
 from planner.validation.draft_plan import MISSING, plan_from_validation_report
 from planner.validation.report_files.reader import NotAReportError, may_be_report
 

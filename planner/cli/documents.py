@@ -12,7 +12,7 @@ from planner.cli.options import add_plan_argument
 from planner.cli.output import OK
 from planner.core.paper import DEFAULT_PAPER, PAPERS
 from planner.documents.optional_chapters import PARTS
-from planner.schema.fields import normalize_date
+from planner.engine.schema.fields import normalize_date
 
 
 def add_pdf_options(command: argparse.ArgumentParser) -> None:

@@ -11,7 +11,7 @@ from planner.core.paths import interleaved_path, part_at
 from planner.core.plan import Plan
 from planner.core.rename_detection import LISTS, apply_renames
 from planner.core.structure import field_annotations, key_fields, part_of
-from planner.schema import MigrationChoices, VmSource
+from planner.engine.schema import MigrationChoices, VmSource
 
 ORDER = "order"  # used in place of a field name when a list was reordered
 # Two items of these lists are unrelated, however much their other values agree.

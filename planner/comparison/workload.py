@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from planner.core.formatting import join_names, percent, pluralize
 from planner.core.plan import Plan
-from planner.schema import Vm
+from planner.engine.schema import Vm
 
 
 def describe_workload(before: Plan, after: Plan) -> Iterator[str]:

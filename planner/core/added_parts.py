@@ -12,7 +12,7 @@ from planner.core.grouping import by_key
 from planner.core.host_ports import physical_port, ports
 from planner.core.name_series import next_name
 from planner.core.purchase_marks import without_marks
-from planner.schema import ArrayPort, Drive, Hba, Nic, Node, Processor, StorageArray
+from planner.engine.schema import ArrayPort, Drive, Hba, Nic, Node, Processor, StorageArray
 
 Card = list[Nic | Hba]  # the ports of one card
 BLOCK_TYPES = frozenset({"iscsi", "fibre_channel", "sas"})

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.schema import Vm
+from planner.engine.schema import Vm
 
 Support = bool | None  # None where Microsoft makes no statement
 

@@ -6,7 +6,7 @@ from typing import NamedTuple
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
 from planner.core.vms import vm_by_name
-from planner.schema import Vm
+from planner.engine.schema import Vm
 
 BACKUP_FIELDS = (  # of ``Operations``
     "backup_days",

@@ -18,7 +18,7 @@ from planner.core.plan import Plan
 from planner.core.purchase_marks import as_delivered
 from planner.core.rename_detection import moved_paths
 from planner.core.renaming import rename_all_references
-from planner.schema import Node, OwnWork, StorageArray, Switch
+from planner.engine.schema import Node, OwnWork, StorageArray, Switch
 
 Device = Node | Switch | StorageArray
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 from planner.core.assumptions import is_assumed
 from planner.core.host_ports import is_direct
 from planner.core.plan import Plan
-from planner.schema import ArrayPort, Hba, Nic
+from planner.engine.schema import ArrayPort, Hba, Nic
 
 AnyPort = Nic | Hba | ArrayPort
 

@@ -6,7 +6,7 @@ from datetime import datetime, time
 from planner.core.maintenance_window import YEARS, next_window, window_faults
 from planner.core.public_holidays import region_fault
 from planner.core.working_days import closed_period, working_days
-from planner.schema import OwnWork
+from planner.engine.schema import OwnWork
 
 MAX_GAP_DAYS = 365
 Fault = tuple[tuple[str | int, ...], str]

@@ -6,8 +6,8 @@ from typing import Any
 
 from planner.core.purchase_marks import as_new
 from planner.core.structure import part_of
-from planner.schema import Node, StorageArray, Switch
-from planner.schema.field_info import fields_with
+from planner.engine.schema import Node, StorageArray, Switch
+from planner.engine.schema.field_info import fields_with
 
 
 def copy_as[T](item: T, name: str) -> T:

@@ -7,7 +7,7 @@ from planner.core.guessed_hardware import guessed_volumes
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.core.renaming import rename_all_references
-from planner.schema import Vm, Volume
+from planner.engine.schema import Vm, Volume
 
 DROPPED_EXTENSION = (
     "This option extends volumes that were only guessed, and the update removes that work. Check "

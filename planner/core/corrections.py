@@ -32,7 +32,7 @@ from planner.core.renaming import rename_all_references, rename_nics, without_br
 from planner.core.stored_baseline import cluster_description, with_shareable_baseline
 from planner.core.subject_labels import position_text
 from planner.core.taken_names import without_taken_names
-from planner.schema import Node, Witness
+from planner.engine.schema import Node, Witness
 
 DEVICE_PATHS = {device_list.names for device_list in DEVICE_LISTS.values()}
 

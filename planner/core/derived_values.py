@@ -16,8 +16,8 @@ from planner.core.labels import version_name
 from planner.core.plan import Plan
 from planner.core.plan_edit import PlanEdit, ValuePair
 from planner.core.volume_names import plain_volume_name
-from planner.schema import Node
-from planner.schema.fields import same_name
+from planner.engine.schema import Node
+from planner.engine.schema.fields import same_name
 
 MAX_TITLE_LENGTH = 200
 MAX_GROWTH_PERCENT_PER_YEAR = 1000  # a plan accepts any rate, and compounding one could overflow

@@ -13,7 +13,7 @@ from planner.core.baseline import DEVICE_LISTS, Device, existing_device
 from planner.core.paths import names_in, part_at, path
 from planner.core.plan import Plan
 from planner.core.rename_detection import follow_path, moved_paths
-from planner.schema import Node, OwnWork, StorageArray, Switch
+from planner.engine.schema import Node, OwnWork, StorageArray, Switch
 
 NOUNS: dict[type, str] = {Node: "node", Switch: "switch", StorageArray: "array"}
 DEVICE_ID = re.compile(r"(?<=\.)(new-)?(node|switch|array)-\d+")

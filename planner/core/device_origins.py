@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from planner.core.baseline import Device, devices, existing_device, is_other_storage, update_devices
 from planner.core.plan import Plan
-from planner.schema import StorageArray
+from planner.engine.schema import StorageArray
 
 
 def with_origins_recorded(plan: Plan, kinds: Collection[type]) -> Plan:

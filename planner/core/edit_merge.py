@@ -17,7 +17,7 @@ from planner.core.references import reference_faults
 from planner.core.rename_detection import follow_path, moved_paths
 from planner.core.renaming import remove_references
 from planner.core.value_changes import changes
-from planner.schema import Assumption
+from planner.engine.schema import Assumption
 
 
 def merge_edits(

@@ -18,7 +18,7 @@ from planner.core.known_hardware.nodes import is_known_value
 from planner.core.ownership import existing_array, existing_server, with_ownership
 from planner.core.paths import field_path, path
 from planner.core.plan import Plan
-from planner.schema import Node, StorageArray, Switch
+from planner.engine.schema import Node, StorageArray, Switch
 
 Topic = Literal["cores", "memory", "cards", "hbas", "drives", "switches", "capacity"]
 SERVER_SIZES: frozenset[Topic] = frozenset({"cores", "memory"})

@@ -16,7 +16,7 @@ from planner.core.hardware import (
 )
 from planner.core.like_parts import LikeParts, group_parts, model_key
 from planner.core.plan import Plan
-from planner.schema import Hba, Nic, Node, Processor
+from planner.engine.schema import Hba, Nic, Node, Processor
 
 
 @once_per_plan

@@ -8,8 +8,8 @@ from planner.core.formatting import day, pluralize
 from planner.core.paths import names_in
 from planner.core.plan import Plan
 from planner.core.unread_nodes import unread_nodes
-from planner.schema import Observation
-from planner.schema.health import FaultKind
+from planner.engine.schema import Observation
+from planner.engine.schema.health import FaultKind
 
 
 class FaultText(NamedTuple):

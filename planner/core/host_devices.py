@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from planner.core.caching import once_per_plan
 from planner.core.formatting import join_names
 from planner.core.plan import Plan, at_least
-from planner.schema import Node, Vm
+from planner.engine.schema import Node, Vm
 
 # Stored plans hold local disks in ``Vm.local_device`` in this format, so it must not be reworded.
 _LOCAL_DISK = "disk on {drives} of {node}"

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from planner.core.caching import once_per_plan
 from planner.core.plan import Connection, Plan
 from planner.core.vms import virtual_nics_with_address
-from planner.schema import ArrayPort, Network, Node, StorageArray, Vm
+from planner.engine.schema import ArrayPort, Network, Node, StorageArray, Vm
 
 SOFTWARE = re.compile(
     r"starwind|datacore|stormagic|vsan|\bvsa\b|virtual san|software", re.IGNORECASE

@@ -4,7 +4,7 @@ from planner.core.assumptions import confirm, is_assumed
 from planner.core.baseline import DEVICE_LISTS, devices, existing_device, renamed_baseline
 from planner.core.paths import Names, first_field, parts_at, path
 from planner.core.plan import Plan
-from planner.schema import Assumption
+from planner.engine.schema import Assumption
 
 # The work has turned every other suggested value into a fact. It shows that two power cords are
 # plugged in, but not that their circuits are independent.

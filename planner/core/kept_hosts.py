@@ -15,7 +15,7 @@ from planner.core.known_hardware.processors import processor_vendor
 from planner.core.ownership import existing_server
 from planner.core.paths import Names, find_value, map_parts
 from planner.core.plan import Plan
-from planner.schema import Node, OldHost, Processor
+from planner.engine.schema import Node, OldHost, Processor
 
 # The values of a node that describe its host
 HOST_HARDWARE: tuple[Names, ...] = (

@@ -7,7 +7,7 @@ from planner.core.health import with_partial_check
 from planner.core.paths import find_part, names_in, path
 from planner.core.plan import Plan
 from planner.core.rename_detection import follow_path, moved_paths
-from planner.schema import Observation
+from planner.engine.schema import Observation
 
 
 def subject_after(change: Plan, fault: Observation) -> str | None:

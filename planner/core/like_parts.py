@@ -16,8 +16,8 @@ from planner.core.hardware import (
 )
 from planner.core.paths import find_value, names_in, path
 from planner.core.plan import Plan
-from planner.schema import Certification, Hba, Nic, Node, Processor, StorageArray
-from planner.schema.fields import Version
+from planner.engine.schema import Certification, Hba, Nic, Node, Processor, StorageArray
+from planner.engine.schema.fields import Version
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,7 +7,7 @@ from planner.core.caching import once_per_plan
 from planner.core.host_ports import ports
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
-from planner.schema import Hba, Nic, Switch
+from planner.engine.schema import Hba, Nic, Switch
 
 
 @once_per_plan

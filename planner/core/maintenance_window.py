@@ -7,8 +7,8 @@ from itertools import pairwise
 from typing import get_args
 
 from planner.core.working_days import DAY, WorkingDays
-from planner.schema import MaintenanceWindow
-from planner.schema.work import Weekday
+from planner.engine.schema import MaintenanceWindow
+from planner.engine.schema.work import Weekday
 
 WEEKDAYS: tuple[Weekday, ...] = get_args(Weekday)
 MIN_HOURS = 0.5

@@ -9,7 +9,7 @@ from planner.core.grouping import common
 from planner.core.hardware import PORTS, HardwareKey, change_parts, model_name, split_vendor
 from planner.core.like_parts import like_parts
 from planner.core.plan import Plan
-from planner.schema import Certification, Node, StorageArray
+from planner.engine.schema import Certification, Node, StorageArray
 
 
 def is_other_model(old_name: str, new_name: str) -> bool:

@@ -15,7 +15,7 @@ from planner.core.hardware import (
     with_model,
 )
 from planner.core.plan import Plan
-from planner.schema import Hba, Nic, Processor
+from planner.engine.schema import Hba, Nic, Processor
 
 GroupKey = tuple[type, str, str]  # kind, name of the port ("" for others), name of the model
 

@@ -1,7 +1,7 @@
 """How the nodes resolve each other's names and the cluster name."""
 
 from planner.core.plan import Plan
-from planner.schema import Network
+from planner.engine.schema import Network
 
 
 def dns_servers(plan: Plan, network: Network) -> tuple[str, ...]:

@@ -8,7 +8,7 @@ from planner.core.host_ports import is_direct
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.core.traffic_classes import ROCE
-from planner.schema import ArrayPort, Hba, Nic, Node, Switch
+from planner.engine.schema import ArrayPort, Hba, Nic, Node, Switch
 
 SwitchKind = Literal["ethernet", "fibre_channel"]
 PORTS_QUESTION = "Which switch does each port connect to?"

@@ -23,7 +23,7 @@ from planner.core.grouping import by_key
 from planner.core.lifecycle import is_upgrade_pending
 from planner.core.plan import Plan
 from planner.core.purchase_marks import as_new, without_marks
-from planner.schema import ArrayPort, Drive, Hba, Nic, Node, Processor, StorageArray
+from planner.engine.schema import ArrayPort, Drive, Hba, Nic, Node, Processor, StorageArray
 
 
 def with_ownership(plan: Plan) -> Plan:

@@ -21,7 +21,7 @@ from planner.core.paths import part_at, replace_at
 from planner.core.plan import Plan
 from planner.core.purchase_marks import as_delivered, as_new, without_marks
 from planner.core.renaming import without_broken_references
-from planner.schema import Node, StorageArray, Switch
+from planner.engine.schema import Node, StorageArray, Switch
 
 
 def has_pending_purchases(plan: Plan) -> bool:

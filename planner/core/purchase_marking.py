@@ -42,7 +42,7 @@ from planner.core.paths import path
 from planner.core.plan import Plan
 from planner.core.purchase_marks import as_new, without_marks
 from planner.core.rename_detection import follow_path, moved_paths
-from planner.schema import Drive, Hba, Nic, Node, StorageArray
+from planner.engine.schema import Drive, Hba, Nic, Node, StorageArray
 
 
 def with_purchases_marked(before: Plan, after: Plan, *, keeps_marks: bool = False) -> Plan:

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
-from planner.schema import Node, StorageArray, Switch
+from planner.engine.schema import Node, StorageArray, Switch
 
 MARK_FIELDS = (
     "owned",

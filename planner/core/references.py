@@ -20,9 +20,9 @@ from planner.core.maintenance_window import window_faults
 from planner.core.paths import Position
 from planner.core.plan import Plan
 from planner.core.structure import KEYS, UNSET, field_annotations, key_fields, part_of
-from planner.schema import Node, OwnWork
-from planner.schema.fields import Ref
-from planner.schema.work import MAX_ITEMS
+from planner.engine.schema import Node, OwnWork
+from planner.engine.schema.fields import Ref
+from planner.engine.schema.work import MAX_ITEMS
 
 
 @dataclass(frozen=True, slots=True)

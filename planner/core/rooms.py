@@ -8,7 +8,7 @@ from collections.abc import Iterable
 
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.schema import SiteLink, StorageArray, Switch, Witness
+from planner.engine.schema import SiteLink, StorageArray, Switch, Witness
 
 ROOM_COUNT = 2
 

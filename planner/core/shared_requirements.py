@@ -10,7 +10,7 @@ from dataclasses import replace
 from planner.core.paths import names_in, path
 from planner.core.plan import Plan
 from planner.core.rename_detection import apply_renames, follow_path, moved_paths
-from planner.schema import Requirement
+from planner.engine.schema import Requirement
 
 
 def with_own_evidence(

@@ -1,7 +1,7 @@
 """Says which CALs and SQL Server licenses a plan sells."""
 
 from planner.core.plan import Plan
-from planner.schema import Software
+from planner.engine.schema import Software
 
 
 def may_sell_software(plan: Plan) -> bool:

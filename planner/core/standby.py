@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from planner.core.array_types import has_port_failover, is_equallogic_or_nimble
 from planner.core.grouping import by_key
-from planner.schema import ArrayPort, StorageArray
+from planner.engine.schema import ArrayPort, StorageArray
 
 
 def standby_ports(array: StorageArray) -> tuple[ArrayPort, ...]:

@@ -10,7 +10,7 @@ from planner.core.baseline import without_baseline
 from planner.core.health import without_typed_details
 from planner.core.ownership import as_today
 from planner.core.plan import Plan
-from planner.schema import Client, OwnWork
+from planner.engine.schema import Client, OwnWork
 
 
 def with_shareable_baseline(plan: Plan) -> Plan:

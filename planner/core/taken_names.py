@@ -18,7 +18,7 @@ from planner.core.name_series import names_after, next_name
 from planner.core.paths import path, replace_at
 from planner.core.plan import Plan
 from planner.core.rename_detection import apply_renames, moved_paths
-from planner.schema import Node
+from planner.engine.schema import Node
 
 VOLUMES = ("storage", "volumes")
 

@@ -1,6 +1,6 @@
 """The properties in which the members of a NIC team must match, for the rules and the designer."""
 
-from planner.schema import Nic
+from planner.engine.schema import Nic
 
 SAME_IN_SET = ("model", "speed_gbps", "rdma", "driver", "firmware")  # TEAM-08
 

@@ -10,7 +10,7 @@ from planner.core.grouping import by_key
 from planner.core.host_ports import is_direct
 from planner.core.name_ranges import name_ranges
 from planner.core.plan import Plan
-from planner.schema import Nic, Node
+from planner.engine.schema import Nic, Node
 
 ROCE = ("roce", "roce_v2")
 SMB_TRAFFIC = {"smb", "live_migration"}

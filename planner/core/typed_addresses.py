@@ -6,7 +6,7 @@ The message of each ``ValueError`` can follow the field's name or the text.
 import re
 from ipaddress import ip_address, ip_interface
 
-from planner.schema.fields import normalize_address, normalize_line, normalize_subnet
+from planner.engine.schema.fields import normalize_address, normalize_line, normalize_subnet
 
 MASK = re.compile(
     r"(?<=[0-9])[\s/,]+(?:(?:subnet |net)?mask:? ?)?(255(?:\.[0-9]{1,3}){3})\b", re.IGNORECASE

@@ -2,7 +2,7 @@
 
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.schema import Node
+from planner.engine.schema import Node
 
 
 @once_per_plan

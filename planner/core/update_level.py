@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Literal
 
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 
 Form = Literal["month", "kb", "build"]
 

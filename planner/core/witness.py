@@ -2,7 +2,7 @@
 
 from planner.core.baseline import existing_device
 from planner.core.plan import Plan
-from planner.schema import OwnWork, Witness
+from planner.engine.schema import OwnWork, Witness
 
 
 def is_useless(witness: Witness) -> bool:

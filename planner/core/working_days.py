@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 
 from planner.core.public_holidays import public_holidays, region_fault
-from planner.schema import ClosedDates, OwnWork
-from planner.schema.work import MAX_CLOSED_DATES
+from planner.engine.schema import ClosedDates, OwnWork
+from planner.engine.schema.work import MAX_CLOSED_DATES
 
 DAY = timedelta(days=1)
 FRIDAY, SATURDAY = 4, 5

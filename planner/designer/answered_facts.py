@@ -15,9 +15,9 @@ from planner.core.plan import Plan
 from planner.core.references import ref_of, reference_faults
 from planner.core.structure import UNSET, field_annotations
 from planner.core.value_changes import changes
+from planner.engine.schema import Node
+from planner.engine.schema.field_info import field_infos
 from planner.rules import check
-from planner.schema import Node
-from planner.schema.field_info import field_infos
 
 INTENTIONS = ("title", "client", "notes", "requirements", "capacity")
 HOST_SETTINGS = ("host", "edition", "installation", "teams", "virtual_switches", "live_migration")

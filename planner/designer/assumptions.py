@@ -19,7 +19,7 @@ from planner.core.structure import shape_of
 from planner.core.value_changes import changes
 from planner.designer.decision_reasons import DECISION_TEXTS, DECISIONS
 from planner.designer.reasons import EXAMPLE_SUBNET, REASONS, Reason
-from planner.schema import Assumption
+from planner.engine.schema import Assumption
 
 
 def _value_patterns(part_class: type, prefix: str = "") -> Iterator[str]:

@@ -33,8 +33,8 @@ from planner.designer.stages import (
 from planner.designer.wiring import (
     duties,
 )
+from planner.engine.schema import Directory, Network, Nic, Node, Storage, Switch
 from planner.rules import Level, check
-from planner.schema import Directory, Network, Nic, Node, Storage, Switch
 
 IGNORED_RULES = ("lifecycle.", "processors.")  # No layout changes their findings.
 MAX_CACHED_LAYOUTS = 256

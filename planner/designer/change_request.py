@@ -15,7 +15,7 @@ from planner.core.plan import VERSIONS, Plan
 from planner.designer import planned_changes
 from planner.designer.new_servers import with_usual_node_count
 from planner.designer.planned_changes import ChangeError
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 
 REPLACEABLE = ("servers", "array", "switches")
 

@@ -35,7 +35,7 @@ from planner.designer.stages.storage import POOL
 from planner.designer.stages.switches import storage_switches
 from planner.designer.teaming import teaming_of, usual_teaming
 from planner.designer.wiring import without_stale_cables
-from planner.schema import Node
+from planner.engine.schema import Node
 
 STORAGE = frozenset({"storage"})
 

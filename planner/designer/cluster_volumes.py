@@ -27,7 +27,7 @@ from planner.designer.assumptions import with_guesses_of
 from planner.designer.edit import Values
 from planner.designer.new_volumes import space_taken_gib, successor_sizes, with_new_volumes
 from planner.designer.stages.storage import POOL
-from planner.schema import StorageArray, Volume
+from planner.engine.schema import StorageArray, Volume
 
 VOLUMES = ("storage", "volumes")
 

@@ -22,7 +22,7 @@ from planner.designer.stage import run_stages
 from planner.designer.stages.capacity import size_storage
 from planner.designer.stages.servers import size_nodes
 from planner.designer.suggestions import as_requested, merge_suggestions
-from planner.schema import Node, StorageArray
+from planner.engine.schema import Node, StorageArray
 
 KINDS = (Node, StorageArray)
 

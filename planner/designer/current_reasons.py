@@ -24,7 +24,7 @@ from planner.designer.reasons import (
 from planner.designer.stages.capacity import arrays_fit, pool_fits
 from planner.designer.stages.kept_hosts import needs_compatibility
 from planner.designer.stages.servers import memory_fits, vcpus_fit
-from planner.schema import Assumption, Node, StorageArray, Switch
+from planner.engine.schema import Assumption, Node, StorageArray, Switch
 
 # These say where a value came from, which no edit changes.
 ORIGINS = {

@@ -66,7 +66,7 @@ from planner.core.plan_edit import PlanEdit
 from planner.core.purchase_marks import MARK_FIELDS
 from planner.core.structure import UNSET
 from planner.core.value_changes import changes, differs
-from planner.schema import Drive
+from planner.engine.schema import Drive
 
 Values = Mapping[str, Any]  # by field name
 Part = TypeVar("Part", bound=Any)

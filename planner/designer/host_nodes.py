@@ -14,8 +14,8 @@ from planner.core.paths import Names, find_value, replace_at
 from planner.core.plan import Plan, with_migration
 from planner.core.purchase_marks import without_marks
 from planner.designer.assumptions import assume_values, with_entered
-from planner.schema import Certification, MigrationChoices, Node, OldHost, Processor
-from planner.schema.nodes import UPGRADE_ROOM
+from planner.engine.schema import Certification, MigrationChoices, Node, OldHost, Processor
+from planner.engine.schema.nodes import UPGRADE_ROOM
 
 # As a host's ``becomes_node`` in an answer, this leaves the choice of the node to the designer.
 ANY_NODE = "*"

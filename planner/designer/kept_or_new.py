@@ -27,7 +27,7 @@ from planner.designer.assumptions import with_guesses_of
 from planner.designer.new_cluster import follow_new_cluster
 from planner.designer.new_switches import with_new_switches
 from planner.designer.planned_changes import ChangeError, replace_array, replace_servers
-from planner.schema import Node, StorageArray, Switch
+from planner.engine.schema import Node, StorageArray, Switch
 
 # These describe one piece of hardware, and say nothing about its replacement.
 OWN_FIELDS = ("vendor", "model", "serial", "firmware", "certification", "free_gib")

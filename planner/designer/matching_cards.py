@@ -8,7 +8,7 @@ from planner.core.added_parts import cards_of, differs, is_uncertified
 from planner.core.known_hardware.adapters import ONBOARD
 from planner.core.name_series import next_name
 from planner.core.plan import Plan
-from planner.schema import Hba, Nic, NicTeam, Node
+from planner.engine.schema import Hba, Nic, NicTeam, Node
 
 
 def with_matching_cards(plan: Plan, team: NicTeam) -> Plan:

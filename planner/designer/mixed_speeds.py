@@ -8,7 +8,7 @@ from planner.analysis.network_layout.suggestion import suggest_wiring
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.port_layout import FAST_GBPS
-from planner.schema import Interface, Nic, Node
+from planner.engine.schema import Interface, Nic, Node
 
 
 def slow_ports(plan: Plan) -> list[str]:

@@ -27,7 +27,7 @@ from planner.designer.stages.capacity import SMALL_VOLUMES_GIB
 from planner.designer.stages.controllers import ports_for_controllers
 from planner.designer.stages.storage import BLOCK_STORAGE, SIDES
 from planner.designer.successors import with_direct_cables_moved, with_own_addresses
-from planner.schema import ArrayPort, Mpio, StorageArray, Volume
+from planner.engine.schema import ArrayPort, Mpio, StorageArray, Volume
 from planner.sizing.volumes import Sizes, array_size_gib
 
 ARRAYS = ("storage", "arrays")

@@ -18,7 +18,7 @@ from planner.designer.cluster_volumes import with_own_volumes, with_volumes_of_t
 from planner.designer.move_defaults import with_move_defaults, with_usual_validation
 from planner.designer.port_speeds import follow_direct_links
 from planner.designer.successors import with_free_addresses, with_own_names
-from planner.schema.fields import same_name
+from planner.engine.schema.fields import same_name
 
 MAX_NAME_LENGTH = 15  # of a NetBIOS name
 IDENTITY = ("cluster/name", "cluster/addresses/*/address")

@@ -33,7 +33,7 @@ from planner.designer.stages.capacity import DRIVES
 from planner.designer.stages.nodes import FEATURES
 from planner.designer.stages.storage import POOL
 from planner.designer.successors import with_direct_cables_moved, with_own_addresses
-from planner.schema import Drive, Hba, Nic, Node, Processor
+from planner.engine.schema import Drive, Hba, Nic, Node, Processor
 from planner.sizing.node_count import THREADS_PER_CORE
 from planner.sizing.node_size import SOCKETS, usual_node_count
 from planner.sizing.vms import is_sized

@@ -11,7 +11,7 @@ from planner.core.purchase_marking import with_purchases_marked
 from planner.designer.assumptions import assume_changes
 from planner.designer.second_room import LINK_CABLES
 from planner.designer.stages.switches import switch_features
-from planner.schema import NicTeam, Switch
+from planner.engine.schema import NicTeam, Switch
 
 
 def with_new_switches(plan: Plan, names: Collection[str]) -> Plan:

@@ -12,7 +12,7 @@ from planner.core.plan import Plan
 from planner.core.renaming import rename_all_references
 from planner.designer.assumptions import assume_changes, with_entered
 from planner.designer.edit import Values
-from planner.schema import Volume
+from planner.engine.schema import Volume
 from planner.sizing.vm_volumes import volume_loads
 from planner.sizing.volumes import Sizes, least_sizes, volume_size_factor
 

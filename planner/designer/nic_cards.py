@@ -15,7 +15,7 @@ from planner.core.name_series import extend_names
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan, at_least
 from planner.core.similar_nodes import NodeGroup
-from planner.schema import Nic, Node
+from planner.engine.schema import Nic, Node
 
 Rdma = Literal["none", "roce_v2", "iwarp"]
 NicKind = tuple[float, Rdma]  # Gbit/s and RDMA type

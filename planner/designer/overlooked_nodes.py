@@ -8,7 +8,7 @@ from planner.designer.new_servers import with_usual_node_count
 from planner.designer.node_copies import with_node_count
 from planner.designer.planned_changes import add_node, node_obstacle
 from planner.designer.successors import with_free_addresses
-from planner.schema import Node
+from planner.engine.schema import Node
 
 
 def with_overlooked_nodes(change: Plan, corrected: Plan, *, keeps_count: bool = False) -> Plan:

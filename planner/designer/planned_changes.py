@@ -35,7 +35,7 @@ from planner.designer.stages.inherited_settings import (
 )
 from planner.designer.stages.kept_array import has_ports_for_another_node
 from planner.designer.stages.storage import POOL
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 from planner.sizing.node_count import max_cluster_nodes
 from planner.sizing.pool import NESTED
 

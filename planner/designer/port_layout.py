@@ -19,7 +19,7 @@ from planner.core.renaming import rename_all_references
 from planner.designer.nic_cards import NicKind, nic_kind
 from planner.designer.port_traffic import TRAFFIC, Ports, Traffic, is_storage_path
 from planner.designer.teaming import with_teaming
-from planner.schema import Interface, Network, NicTeam, Node, VirtualSwitch
+from planner.engine.schema import Interface, Network, NicTeam, Node, VirtualSwitch
 
 NETWORK_NAMES = {"cluster": "Heartbeat", "live_migration": "Live-Migration"}
 LAN = frozenset({"management", "vm"})

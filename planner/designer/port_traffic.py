@@ -18,7 +18,7 @@ from planner.core.plan import Plan
 from planner.core.rooms import has_like_rooms
 from planner.designer.nic_cards import has_like_cards
 from planner.designer.teaming import switches_open_to_vms
-from planner.schema import Nic, Node
+from planner.engine.schema import Nic, Node
 
 TRAFFIC = ("management", "vm", "cluster", "live_migration", "storage")
 Traffic = frozenset[str]

@@ -34,7 +34,7 @@ from planner.designer.wiring import (
     unplug,
     with_traffic_settings,
 )
-from planner.schema import ArrayPort, Interface, Network
+from planner.engine.schema import ArrayPort, Interface, Network
 
 
 class Layout(NamedTuple):

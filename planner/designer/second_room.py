@@ -20,7 +20,7 @@ from planner.core.rooms import (
 )
 from planner.core.value_changes import changes
 from planner.designer.assumptions import assume_changes
-from planner.schema import SiteLink, Switch
+from planner.engine.schema import SiteLink, Switch
 
 LINK_CABLES = 2
 USUAL_ROUTES = 2

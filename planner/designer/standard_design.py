@@ -25,7 +25,7 @@ from planner.designer.edit import HARDWARE_BY_SIZE_FIELD
 from planner.designer.generic_names import with_generic_names
 from planner.designer.node_copies import NODE_NAME_FIELD, has_usual_count
 from planner.designer.reasons import USUAL_NODE_COUNT
-from planner.schema import Volume
+from planner.engine.schema import Volume
 
 _ADAPTER = "name card port model speed_gbps certification driver firmware"
 _CABLE = "switch switch_port direct_cable"

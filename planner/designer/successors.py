@@ -30,7 +30,7 @@ from planner.designer.assumptions import assume_changes, assume_values
 from planner.designer.edit import Edit
 from planner.designer.port_patterns import PORTS
 from planner.designer.stages.cable_ends import number_switch_ports
-from planner.schema import Hba, Node
+from planner.engine.schema import Hba, Node
 
 
 def with_own_names(plan: Plan, others: Sequence[Plan] = ()) -> Plan:

@@ -17,8 +17,8 @@ from planner.designer.kept_or_new import new_devices_of, predecessors
 from planner.designer.node_copies import with_node_count
 from planner.designer.planned_changes import add_nodes, replace_servers
 from planner.designer.port_patterns import PORTS
-from planner.schema import StorageArray
-from planner.schema.fields import Version
+from planner.engine.schema import StorageArray
+from planner.engine.schema.fields import Version
 
 
 def as_requested(

@@ -10,7 +10,7 @@ from planner.analysis.network_layout.requirements import switch_team_of
 from planner.core.paths import map_parts
 from planner.core.plan import Plan
 from planner.designer.edit import Edit
-from planner.schema import NicTeam, VirtualSwitch
+from planner.engine.schema import NicTeam, VirtualSwitch
 
 TEAMINGS: dict[str, dict[str, Any]] = {
     "set": {"kind": "set", "mode": "switch_independent"},

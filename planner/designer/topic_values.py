@@ -25,7 +25,7 @@ from planner.core.name_ranges import name_ranges
 from planner.core.paths import path
 from planner.core.plan import Plan, at_least
 from planner.core.rooms import primary_arrays, room_routes
-from planner.schema import Node
+from planner.engine.schema import Node
 
 NOT_SET = "Not set"
 

@@ -12,7 +12,7 @@ from planner.designer import topic_values as values
 from planner.designer.current_reasons import current_reason
 from planner.designer.reasons import Sort
 from planner.designer.running_cluster import OWNED_FIELDS
-from planner.schema import Assumption
+from planner.engine.schema import Assumption
 
 
 @dataclass(frozen=True, slots=True)

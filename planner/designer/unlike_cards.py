@@ -19,7 +19,7 @@ from planner.designer.nic_cards import card_signature, has_like_cards, nic_kind
 from planner.designer.port_layout import PATHS, has_virtual_nics
 from planner.designer.port_traffic import fits_one_table, has_direct_nics
 from planner.designer.questions.question import AnswersError
-from planner.schema import Nic, Node
+from planner.engine.schema import Nic, Node
 
 
 def fits_card_tables(plan: Plan) -> bool:

@@ -8,7 +8,7 @@ from planner.core.hardware import model_name
 from planner.core.model_changes import is_other_model
 from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
-from planner.schema import StorageArray
+from planner.engine.schema import StorageArray
 
 
 def without_outdated_answers(before: Plan, after: Plan) -> Plan:

@@ -18,7 +18,7 @@ from planner.core.value_changes import changes
 from planner.designer.edit import Edit
 from planner.designer.nic_cards import nic_kind
 from planner.designer.port_patterns import NICS
-from planner.schema import ArrayPort, Hba, Network, Nic, Node
+from planner.engine.schema import ArrayPort, Hba, Network, Nic, Node
 
 # A private network carries only this traffic. It exists because of the layout, so a new layout may
 # replace it. The first of these purposes that it has is its role.

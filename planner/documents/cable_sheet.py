@@ -33,8 +33,8 @@ from planner.documents.build_steps.switch_ports import (
     vlan_and_name,
 )
 from planner.documents.chapters.configuration import switch_port_text
+from planner.engine.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 from planner.importers.build_workbook.layout import Cell, SheetLayout, cells_to_fill
-from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 
 PORT_HEADS = (
     "Device",

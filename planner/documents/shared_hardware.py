@@ -12,8 +12,8 @@ from planner.analysis.failures import Component
 from planner.core.baseline import Device, devices, existing_device, renamed_baseline
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.plan import Plan
+from planner.engine.schema import ArrayPort, StorageArray, Switch
 from planner.offers.owned_cables import is_owned_cable
-from planner.schema import ArrayPort, StorageArray, Switch
 
 
 def is_shared(plan: Plan, device: Device) -> bool:

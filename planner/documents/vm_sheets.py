@@ -7,8 +7,8 @@ from planner.core.plan import Plan
 from planner.core.vms import split_by_volume, volumes_of
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.vm_data import vm_names
+from planner.engine.schema import Vm
 from planner.importers.build_workbook.layout import Cell, SheetLayout
-from planner.schema import Vm
 
 
 def vm_sheets(plan: Plan) -> tuple[SheetLayout, ...]:

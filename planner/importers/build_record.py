@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from planner import sandbox
 from planner.core.formatting import and_list, pluralize
+from planner.engine.schema.fields import printable_text
 from planner.importers.column_headers import plain_header
 from planner.importers.columns import LONGEST, Row
 from planner.importers.dates import day_comes_first, read_date
@@ -22,7 +23,6 @@ from planner.importers.import_report import (
 )
 from planner.importers.list_rows import other_sheets
 from planner.importers.sheets import read_tables
-from planner.schema.fields import printable_text
 
 MAX_BYTES = 5 * 1024 * 1024
 MAX_LINES = 10_000

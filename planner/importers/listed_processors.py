@@ -6,7 +6,7 @@ from planner.core.known_hardware.nodes import socket_limit
 from planner.core.known_hardware.processors import find_processor
 from planner.core.known_hardware.tables import KnownProcessor
 from planner.core.processor_counts import processor_count
-from planner.schema import Node, Processor
+from planner.engine.schema import Node, Processor
 
 
 class ListedProcessors(NamedTuple):

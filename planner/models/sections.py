@@ -13,9 +13,9 @@ from planner.core import sections
 from planner.core.caching import cache_for_process
 from planner.core.plan import Plan
 from planner.core.structure import field_annotations
+from planner.engine.schema import Node
+from planner.engine.schema.field_info import STRICT
 from planner.plan_json import part_from_text
-from planner.schema import Node
-from planner.schema.field_info import STRICT
 
 MAX_CACHED_PLANS = 4  # per process: those that people are editing
 ContentKey = tuple[str, ...]

@@ -16,6 +16,7 @@ from planner.core.formatting import (
 from planner.core.hosted_arrays import is_hosted
 from planner.core.ownership import existing_array
 from planner.core.plan import Plan
+from planner.engine.schema import StorageArray
 from planner.offers.connectors import port_type
 from planner.offers.materials import (
     Material,
@@ -25,7 +26,6 @@ from planner.offers.materials import (
 )
 from planner.offers.owned_materials import TOO_SMALL
 from planner.offers.schema import Piece
-from planner.schema import StorageArray
 
 STORAGE_TYPES = {"iscsi": "iSCSI", "fibre_channel": "Fibre Channel", "sas": "SAS", "smb": "SMB"}
 SUGGESTED_MEDIA = "SSDs are a suggestion, because the plan states no media."

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from typing import Annotated, Any
 
 from planner.core.money import MAX_CENTS
-from planner.schema.fields import Schema, convert_first
+from planner.engine.schema.fields import Schema, convert_first
 
 
 @dataclass(frozen=True)

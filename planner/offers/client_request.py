@@ -5,9 +5,9 @@ from typing import Annotated, Any, ClassVar, Literal
 
 from pydantic import Field
 
+from planner.engine.schema.field_info import STRICT
+from planner.engine.schema.fields import Number, WholeNumber
 from planner.offers.cents import Money
-from planner.schema.field_info import STRICT
-from planner.schema.fields import Number, WholeNumber
 
 Concern = Literal["slow_storage", "single_point", "end_of_support", "license_cost", "capacity"]
 MAX_TERM_MONTHS = 240

@@ -11,8 +11,8 @@ from planner.core.caching import once_per_plan
 from planner.core.formatting import pluralize
 from planner.core.guessed_hardware import owns_servers
 from planner.core.plan import Plan, at_least
+from planner.engine.schema.fields import Edition
 from planner.offers.schema import Piece
-from planner.schema.fields import Edition
 
 CORES_IN_A_PACK = 16  # cores per license pack in Windows Server 2016 and later
 SMALL_PACKS_IN_A_PACK = 8

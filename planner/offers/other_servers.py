@@ -1,10 +1,10 @@
 """Finds what a plan says about the servers that it buys beside the cluster."""
 
 from planner.core.plan import Plan
+from planner.engine.schema import OtherServer
+from planner.engine.schema.purchases import ServerRole
 from planner.offers.clusters import clusters_of
 from planner.offers.schema import SidePurchase
-from planner.schema import OtherServer
-from planner.schema.purchases import ServerRole
 
 SERVER_ROLES: dict[SidePurchase, ServerRole] = {
     "backup_server": "backup",

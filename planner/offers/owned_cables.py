@@ -12,7 +12,7 @@ from planner.core.baseline import existing_device, retired_devices
 from planner.core.ownership import added_cards
 from planner.core.paths import part_at
 from planner.core.plan import Plan
-from planner.schema import ArrayPort, Hba, Nic, Node, StorageArray, Switch
+from planner.engine.schema import ArrayPort, Hba, Nic, Node, StorageArray, Switch
 
 
 def owned_cables(plan: Plan) -> Counter[CableKind]:

@@ -6,11 +6,11 @@ from planner.analysis.capacity.guessed_demands import is_too_small_without_guess
 from planner.core.guessed_hardware import Topic, guessed_hardware
 from planner.core.paths import names_in
 from planner.core.plan import Plan
+from planner.engine.schema import Node, StorageArray, Switch
 from planner.offers.materials import (
     OWNED,
     Material,
 )
-from planner.schema import Node, StorageArray, Switch
 
 TOO_SMALL = "This capacity is too small for the VMs and their reserves. Review it before you order."
 GUESSED = "This is an assumption. Confirm what the client has."

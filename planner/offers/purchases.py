@@ -27,6 +27,7 @@ from planner.core.known_hardware.tables import VENDOR_NAMES
 from planner.core.labels import lower_first
 from planner.core.ownership import with_ownership
 from planner.core.plan import Plan
+from planner.engine.schema import Hba, Nic, Node, Switch
 from planner.offers.backup_materials import backup_lines
 from planner.offers.bill_of_materials import (
     adds_domain_controller,
@@ -38,7 +39,6 @@ from planner.offers.clusters import clusters_of
 from planner.offers.license_materials import license_lines
 from planner.offers.materials import OWNED, Material
 from planner.offers.open_upgrades import open_upgrade_lines
-from planner.schema import Hba, Nic, Node, Switch
 
 __all__ = [
     "Purchase",

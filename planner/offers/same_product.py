@@ -11,10 +11,10 @@ from itertools import combinations, product
 from planner.core.grouping import by_key
 from planner.core.host_ports import ports
 from planner.core.plan import Plan
+from planner.engine.schema import Hba, Nic, Node, StorageArray, Switch
 from planner.offers.clusters import clusters_of
 from planner.offers.pieces import Hardware, hardware, server_piece, switch_piece
 from planner.offers.schema import DESIGN, Piece, Price
-from planner.schema import Hba, Nic, Node, StorageArray, Switch
 
 MAX_COMBINED_CARDS = 6  # Each further card doubles the combinations.
 

@@ -21,12 +21,12 @@ from planner.core.hosted_arrays import physical_arrays
 from planner.core.link_speeds import suitable_model
 from planner.core.plan import Plan
 from planner.core.rooms import site_noun
+from planner.engine.schema import Switch
 from planner.offers.connectors import connector, fits, port_type
 from planner.offers.materials import Material, join_details
 from planner.offers.pieces import priced_ports
 from planner.offers.schema import Piece
 from planner.offers.switch_sizes import ordered_size, port_counts
-from planner.schema import Switch
 
 MEDIA: dict[str | None, str] = {
     "ethernet": "Ethernet",

@@ -14,8 +14,8 @@ from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
 from planner.core.link_speeds import ports_on
 from planner.core.plan import Plan
+from planner.engine.schema import Switch
 from planner.offers.omitted_links import omitted_links
-from planner.schema import Switch
 
 
 class SwitchSize(NamedTuple):

@@ -15,8 +15,8 @@ from planner.core.ownership import (
     added_processors,
 )
 from planner.core.plan import Plan
+from planner.engine.schema import Hba, Nic, Node, StorageArray
 from planner.offers.schema import Piece
-from planner.schema import Hba, Nic, Node, StorageArray
 
 BOOT_DRIVES = "2 mirrored boot SSDs of at least 480\u202fGB"
 UPGRADES = {  # by ``Piece.type``

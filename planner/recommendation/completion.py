@@ -17,12 +17,12 @@ from planner.core.references import reference_faults
 from planner.core.value_changes import changes
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.design import as_entered
+from planner.engine.schema import Interface
+from planner.engine.schema.work import UpgradeMethod
 from planner.offers.licenses import single_licenses
 from planner.plan_json import MAX_NUMBER
 from planner.recommendation.costs import with_cheaper_edition
 from planner.recommendation.switch_ports import with_switch_ports
-from planner.schema import Interface
-from planner.schema.work import UpgradeMethod
 
 IDENTITY_FIELDS = ("name", "address", "subnet", "vlan", "domain")
 

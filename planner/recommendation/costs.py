@@ -13,10 +13,10 @@ from planner.core.caching import once_per_plan
 from planner.core.formatting import gib_to_tb
 from planner.core.ownership import added_cards, with_ownership
 from planner.core.plan import Plan
+from planner.engine.schema import Hba, Nic, Node
 from planner.offers.licenses import CORES_IN_A_PACK, is_pack, single_licenses
 from planner.offers.pieces import MEDIA, Hardware, hardware
 from planner.offers.schema import Piece
-from planner.schema import Hba, Nic, Node
 
 COSTS = {
     "server": 100,  # with its installation, cables and switch ports

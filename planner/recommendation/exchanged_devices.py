@@ -15,9 +15,9 @@ from planner.core.plan import VERSIONS, Plan
 from planner.designer.kept_or_new import new_devices_of, predecessors
 from planner.designer.planned_changes import ChangeError
 from planner.designer.suggestions import as_requested, merge_suggestions
+from planner.engine.schema import Switch
+from planner.engine.schema.fields import Version
 from planner.recommendation.completion import design_request, with_upgrade_planned
-from planner.schema import Switch
-from planner.schema.fields import Version
 
 Exchange = Callable[[Plan, Sequence[Device]], Plan]
 

@@ -8,13 +8,13 @@ from planner.core.baseline import retired_devices
 from planner.core.formatting import and_list
 from planner.core.grouping import by_key
 from planner.core.plan import VERSIONS, Plan
+from planner.engine.schema import Node, Switch
 from planner.offers.licenses import is_pack, single_licenses
 from planner.offers.pieces import hardware, priced_ports
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.remedies.capacity import MEMORY_RULES, PROCESSOR_RULES
 from planner.recommendation.remedies.new_parts import NO_SLOT
 from planner.rules import Finding
-from planner.schema import Node, Switch
 
 
 def purchase_notes(

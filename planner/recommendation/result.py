@@ -14,6 +14,7 @@ from planner.core.faults import check_choice
 from planner.core.health import describe_fault, remedy_for, serious_faults
 from planner.core.pending_purchases import with_marks
 from planner.core.plan import Plan
+from planner.engine.schema import Observation
 from planner.offers.purchases import purchases
 from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.considerations import Consideration, considerations
@@ -23,7 +24,6 @@ from planner.recommendation.procedures import missing_procedures
 from planner.recommendation.trial import Trial, fault_key
 from planner.rules import Finding, Report
 from planner.rules.problems import Problem, problems
-from planner.schema import Observation
 
 FORMAT = "cluster-plan-changes/1"
 STOPPED_EARLY = "The search reached its limit, so more changes may be recommended after these."

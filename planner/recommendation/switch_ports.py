@@ -13,7 +13,7 @@ from planner.core.paths import Names, map_parts, parts_at
 from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes
 from planner.designer.port_patterns import PORTS
-from planner.schema import ArrayPort, Hba, Nic
+from planner.engine.schema import ArrayPort, Hba, Nic
 
 Port = Nic | Hba | ArrayPort
 

@@ -16,10 +16,10 @@ from planner.core.grouping import by_key
 from planner.core.paths import path
 from planner.core.plan import Plan
 from planner.core.standby import active_ports
+from planner.engine.schema import Node
 from planner.rules.base import array_subject
 from planner.rules.checks.failures.survival import teams_on_one_switch
 from planner.rules.queries.storage import SWITCHED_TYPES
-from planner.schema import Node
 
 if TYPE_CHECKING:
     from planner.rules.report import Finding

@@ -7,9 +7,9 @@ from planner.analysis.failures.single_points import single_points, storage_netwo
 from planner.core.host_ports import ports
 from planner.core.paths import names_in, path
 from planner.core.plan import Plan
+from planner.engine.schema import Hba, Nic, Node
 from planner.rules.queries.network import carrying
 from planner.rules.report import Finding
-from planner.schema import Hba, Nic, Node
 
 CLIENT_NETWORK = "client-network"  # the drawing's name for everything outside the cluster
 _ABOUT_PORTS = """

@@ -17,7 +17,7 @@ PACK_FOLDERS = (
     "planner/data",
     "planner/former_wording",
     "planner/rules",
-    "planner/schema",
+    "planner/engine/schema",
 )
 
 

@@ -13,11 +13,11 @@ from planner.core.faults import check_choice
 from planner.core.paths import names_in
 from planner.core.plan import Plan
 from planner.core.subject_labels import question_key, subject_label
+from planner.engine.schema import AcceptedFinding
 from planner.rules.base import Level, Rule
 from planner.rules.causes import group_by_cause
 from planner.rules.fixes import fixes_for
 from planner.rules.stages import STAGES, Stage, is_later, stage_of
-from planner.schema import AcceptedFinding
 
 FORMAT = "cluster-plan-findings/1"
 

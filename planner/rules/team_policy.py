@@ -6,8 +6,8 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from planner.core.plan import Plan
+from planner.engine.schema import CapacityPolicy
 from planner.rules.base import RULES, Level
-from planner.schema import CapacityPolicy
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,8 +7,8 @@ from django.db import transaction
 
 from planner.analysis.failures.components import powered_components
 from planner.core.plan import Plan
+from planner.engine.schema import Node, StorageArray, Switch
 from planner.models import ClientReply, Plan as PlanRow, User
-from planner.schema import Node, StorageArray, Switch
 from planner.services.acceptance_answers import not_confirmed, to_review
 from planner.services.client_replies import settle_reply
 from planner.services.dates import date_text

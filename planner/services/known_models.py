@@ -9,10 +9,10 @@ from planner.core.formatting import pluralize, value_text
 from planner.core.hardware import HardwareModel, model_name, model_of
 from planner.core.labels import version_name
 from planner.core.like_parts import LikeParts
+from planner.engine.schema import Certification, Node
+from planner.engine.schema.fields import Version, same_name
 from planner.importers.hardware_list import SLUGS
 from planner.models import Node as NodeRow, Plan as PlanRow
-from planner.schema import Certification, Node
-from planner.schema.fields import Version, same_name
 from planner.services.library import LibraryItem, Wanted, offer_hardware
 from planner.services.plans.stored_plan import stored_servers
 

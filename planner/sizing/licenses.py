@@ -17,8 +17,8 @@ from planner.analysis.capacity.licenses import (
 from planner.analysis.capacity.owned_licenses import shortfalls
 from planner.core.ownership import with_ownership
 from planner.core.plan import Plan, at_least
-from planner.schema import Node, Vm
-from planner.schema.fields import Edition
+from planner.engine.schema import Node, Vm
+from planner.engine.schema.fields import Edition
 from planner.sizing.node_count import Workload, in_sites, nodes_up
 
 CORES_PRICED = 16  # license prices are for this many cores

@@ -9,7 +9,7 @@ from planner.core.assumptions import is_assumed
 from planner.core.known_hardware.nodes import fitting_sockets, known_cores, max_offered_memory_gib
 from planner.core.paths import find_value
 from planner.core.plan import Plan, at_least
-from planner.schema import Node, OwnedLicenses, Processor
+from planner.engine.schema import Node, OwnedLicenses, Processor
 from planner.sizing.node_count import Workload, nodes_by_limit, too_large_for
 from planner.sizing.pool import NESTED, Pool
 from planner.sizing.volumes import needed_gib

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.core.plan import Plan
-from planner.schema import Node, Processor
+from planner.engine.schema import Node, Processor
 from planner.sizing.licenses import LicensePrices
 from planner.sizing.node_count import THREADS_PER_CORE, Workload
 from planner.sizing.node_size import SOCKETS, VCPUS_PER_CORE, sized_node, usual_node_count

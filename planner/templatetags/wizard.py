@@ -8,9 +8,9 @@ from planner.change_plan.kept_hosts.work import EnableCompatibility
 from planner.core.formatting import and_list, hours, join_names
 from planner.core.plan import Plan
 from planner.core.public_holidays import region_name
+from planner.engine.schema import OwnWork
 from planner.models import Action, Plan as PlanRow
 from planner.rules import Finding
-from planner.schema import OwnWork
 from planner.services.permissions import allowed_actions
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.wizard.steps import Step, steps_for

@@ -8,9 +8,9 @@ from planner.analysis.capacity.owned_licenses import divide_licenses
 from planner.core.plan import Plan
 from planner.core.price_list import ListedPrice
 from planner.core.vm_origins import rows_of
+from planner.engine.schema import Node, Processor, Storage
 from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import SourceHost, SourceVm
-from planner.schema import Node, Processor, Storage
 from planner.sizing.alternatives import Alternative, SizedByUse, alternatives, sizes_by_use
 from planner.sizing.counted_vms import CountedVms
 from planner.sizing.licenses import LicensePrices

@@ -17,7 +17,7 @@ from planner.designer.host_nodes import ANY_NODE
 from planner.designer.questions.cards import NodeCards, cards_of
 from planner.designer.questions.kept_switches import switch_group
 from planner.designer.questions.question import AnswersError
-from planner.schema import Node
+from planner.engine.schema import Node
 
 ARRAY_ANSWERS = (
     "owns_storage",

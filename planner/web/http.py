@@ -8,7 +8,7 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 from django.utils.http import content_disposition_header
 
-from planner.schema.fields import one_line
+from planner.engine.schema.fields import one_line
 
 if TYPE_CHECKING:
     from django_htmx.middleware import HtmxDetails

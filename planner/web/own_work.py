@@ -10,9 +10,9 @@ from django.http import HttpResponse, QueryDict
 from django.shortcuts import render
 
 from planner.core.plan import Plan
-from planner.schema import OwnWork
-from planner.schema.fields import normalize_line, normalize_text
-from planner.schema.work import MAX_TEXT_LENGTH
+from planner.engine.schema import OwnWork
+from planner.engine.schema.fields import normalize_line, normalize_text
+from planner.engine.schema.work import MAX_TEXT_LENGTH
 from planner.services.plans.merging import FaultyPlanError, StaleSaveError
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import save_with_others

@@ -13,9 +13,9 @@ from django.utils import timezone
 from planner import plan_json
 from planner.core.baseline import start_change
 from planner.documents.build_zip import build_zip
+from planner.engine.schema import AcceptedFinding, Client
 from planner.importers.plan_pdf import plan_from_pdf
 from planner.models import Guest, LibraryEntry, Plan as PlanRow, Role, SectionDocument
-from planner.schema import AcceptedFinding, Client
 from planner.services import sharing
 from planner.services.api_tokens import create_token
 from planner.services.clients import clients, retention

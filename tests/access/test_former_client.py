@@ -8,9 +8,9 @@ from django.urls import reverse
 
 from planner import plan_json
 from planner.core.paths import with_value
+from planner.engine.schema import Client
 from planner.importers.vms.files import read_inventory
 from planner.models import Action, Guest, Plan as PlanRow, Role
-from planner.schema import Client
 from planner.services import approval, build_records, cluster_reports, moves, validation
 from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.client_periods import confirm_same_client

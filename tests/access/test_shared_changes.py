@@ -11,8 +11,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner import plan_json
+from planner.engine.schema import Client, Requirement
 from planner.models import Guest, Membership, Plan as PlanRow
-from planner.schema import Client, Requirement
 from planner.services.api_tokens import create_token
 from planner.services.offers.storing import current_offer
 from planner.services.plans.saving import create_plan, save_plan

@@ -6,8 +6,8 @@ import pytest
 
 from planner.analysis.backup_storage import backup_tb, repository_size
 from planner.core.baseline import start_change
+from planner.engine.schema import VmSource
 from planner.rules import check
-from planner.schema import VmSource
 from tests.support.requests import request_for, with_backup
 from tests.support.running import running_cluster
 

@@ -12,7 +12,7 @@ from planner.analysis.connections.fibre_channel_zones import (
     switch_safe_name,
 )
 from planner.analysis.connections.storage_paths import paths_to
-from planner.schema import ArrayPort
+from planner.engine.schema import ArrayPort
 from tests.support.builders import (
     a_node,
     a_plan,

@@ -11,7 +11,7 @@ from planner.analysis.recovery import (
     slow_links,
     vms_without_group,
 )
-from planner.schema import Operations, RecoveryGroup, SiteLink
+from planner.engine.schema import Operations, RecoveryGroup, SiteLink
 from tests.support.builders import a_plan, a_vm, a_vm_disk
 
 GB = 1e9 / 1024**3  # in GiB

@@ -3,7 +3,7 @@ from dataclasses import replace
 import pytest
 
 from planner.analysis.requirements import Answer, answer_requirement
-from planner.schema import RecoveryGroup, Requirement
+from planner.engine.schema import RecoveryGroup, Requirement
 from tests.support.builders import a_node, a_plan, a_vm, example, storage
 
 SUPPORT = Answer(None, "Two checks are open.")

@@ -1,7 +1,7 @@
 import pytest
 
 from planner.analysis.several_clusters import addresses_used_twice, names_used_twice
-from planner.schema import ArrayPort, Storage
+from planner.engine.schema import ArrayPort, Storage
 from tests.support.builders import (
     a_network,
     a_node,

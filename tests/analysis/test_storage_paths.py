@@ -11,7 +11,7 @@ from planner.analysis.connections.storage_paths import (
     paths_to,
     storage_ports,
 )
-from planner.schema import ArrayPort, NicTeam
+from planner.engine.schema import ArrayPort, NicTeam
 from tests.support.builders import (
     EXAMPLES,
     a_network,

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from planner.schema import Client
+from planner.engine.schema import Client
 from tests.browser.conftest import barriers, find_message, sign_in
 from tests.support.projects import a_bare_project
 

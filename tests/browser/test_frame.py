@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from planner.core.baseline import start_change
 from planner.designer.quick_start import quick_start
 from planner.documents.optional_chapters import CHAPTERS
-from planner.schema import ClosedDates
+from planner.engine.schema import ClosedDates
 from planner.services import worker
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import sign_in

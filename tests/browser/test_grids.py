@@ -7,8 +7,8 @@ from playwright.sync_api import expect
 
 from planner.designer.answering import derive
 from planner.designer.quick_start import quick_start
+from planner.engine.schema import Vm
 from planner.models import Plan as PlanRow
-from planner.schema import Vm
 from planner.services.plans.saving import create_plan
 from planner.web.grid.sections import BY_SLUG
 from tests.browser.conftest import in_both_modes, sign_in

@@ -7,8 +7,8 @@ import pytest
 from playwright.sync_api import expect
 
 from planner.core.paths import with_value
+from planner.engine.schema import MaintenanceWindow
 from planner.models import Plan as PlanRow, StepRecord
-from planner.schema import MaintenanceWindow
 from planner.services.plans.saving import create_plan, save_plan
 from tests.browser.conftest import sign_in
 from tests.browser.test_client_change import ask

@@ -6,7 +6,7 @@ simulator to find out.
 
 from planner.analysis.connections.cabled_ports import cabled_ports
 from planner.documents.build_steps.switch_ports import cable_networks
-from planner.schema import Switch
+from planner.engine.schema import Switch
 from tests.build.simulated_cluster import ONLY_TARGET
 
 CLIENTS = "the client's network"

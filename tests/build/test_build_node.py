@@ -6,9 +6,9 @@ import pytest
 
 from planner.documents.build_progress import all_tasks
 from planner.documents.build_steps.script_files import BUILD_NODE
+from planner.engine.schema import OwnStep, OwnWork, StepNote
 from planner.former_wording.released_titles import released_titles
 from planner.importers.build_record import read_record
-from planner.schema import OwnStep, OwnWork, StepNote
 from tests.build.kits import KITS
 
 FIRST, SECOND = "COMP1", "COMP2"  # of the kit "smb"

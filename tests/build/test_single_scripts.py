@@ -9,7 +9,7 @@ from planner.core.plan import VERSIONS
 from planner.documents.build_steps.data_file import data_file
 from planner.documents.build_steps.script_files import COMMON
 from planner.documents.build_steps.vm_data import TEST_VM
-from planner.schema import RecoveryGroup
+from planner.engine.schema import RecoveryGroup
 from tests.build.kits import KITS, small
 from tests.build.planned import planned
 from tests.designs import DESIGNS

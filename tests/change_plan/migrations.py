@@ -5,7 +5,7 @@ from functools import cache
 
 import clusterwright
 from planner.change_plan import change_plan
-from planner.schema import MaintenanceWindow, MigrationChoices, Vm, VmDisk, VmSource
+from planner.engine.schema import MaintenanceWindow, MigrationChoices, Vm, VmDisk, VmSource
 
 XEON = "Xeon Gold 6430"
 

@@ -12,7 +12,7 @@ from planner.designer.questions.pool import Cache
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
 from planner.designer.questions.volumes import VolumeRow
-from planner.schema import Certification, OwnedLicenses, Software
+from planner.engine.schema import Certification, OwnedLicenses, Software
 from tests.support.clusters import any_cluster, seeded
 from tests.support.usual_changes import available_changes
 

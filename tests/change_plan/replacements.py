@@ -6,7 +6,7 @@ from functools import cache
 from planner.change_plan import change_plan
 from planner.core.paths import with_value
 from planner.designer.change_request import ChangeRequest, apply_request
-from planner.schema import MaintenanceWindow
+from planner.engine.schema import MaintenanceWindow
 from tests.support.running import running_cluster
 
 ANSWERS = dict.fromkeys(("cards", "ports", "networks", "teaming")) | {

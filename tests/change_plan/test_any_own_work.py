@@ -13,7 +13,7 @@ from planner.core.device_ids import with_keys_updated
 from planner.core.maintenance_window import WEEKDAYS
 from planner.designer.questions.question import AnswersError
 from planner.documents.work import work_stages
-from planner.schema import MaintenanceWindow, OwnTask, TaskEdit
+from planner.engine.schema import MaintenanceWindow, OwnTask, TaskEdit
 from tests.change_plan.invariants import hardware
 from tests.change_plan.own_work import with_work
 from tests.change_plan.random_changes import random_change, random_edit

@@ -3,7 +3,7 @@
 import pytest
 
 from planner.change_plan.differences import differences
-from planner.schema import Host, Nic, Node, Operations, Witness
+from planner.engine.schema import Host, Nic, Node, Operations, Witness
 
 
 @pytest.mark.parametrize(

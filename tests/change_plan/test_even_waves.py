@@ -13,7 +13,7 @@ from planner.core.paths import with_value
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.move_defaults import with_usual_validation
 from planner.designer.shared_workload import follow_workload
-from planner.schema import FixedWave, MaintenanceWindow, MigrationChoices, OwnWork
+from planner.engine.schema import FixedWave, MaintenanceWindow, MigrationChoices, OwnWork
 from tests.change_plan.migrations import wave_with, waves, with_work
 from tests.support.kept_hosts import ESXI_HOSTS, one_kept_host, three_esxi_hosts
 from tests.support.running import running_cluster

@@ -18,8 +18,8 @@ from planner.core.paths import with_value
 from planner.core.vms import total_load
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest, apply_request
+from planner.engine.schema import MaintenanceWindow, OwnWork
 from planner.offers.bill_of_materials import bill_of_materials
-from planner.schema import MaintenanceWindow, OwnWork
 from tests.change_plan.second_opinion import objections
 from tests.support.running import running_cluster
 

@@ -15,7 +15,7 @@ from planner.core.paths import with_value
 from planner.core.rename_detection import apply_renames
 from planner.designer.planned_changes import add_node, replace_servers
 from planner.documents.change_steps import task_steps
-from planner.schema import OwnTask, TaskEdit
+from planner.engine.schema import OwnTask, TaskEdit
 from tests.change_plan.own_work import LARGE_NODE, SMALL_NODE, improved, with_work
 from tests.change_plan.test_tasks import more_memory, sound
 from tests.support.kept_hosts import fully_validated

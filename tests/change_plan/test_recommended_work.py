@@ -9,8 +9,8 @@ from planner.change_plan import change_plan
 from planner.core.baseline import start_change, with_baseline
 from planner.core.paths import map_parts, with_value
 from planner.documents.change_steps import task_steps
+from planner.engine.schema import Site
 from planner.recommendation import recommend
-from planner.schema import Site
 from tests.change_plan.invariants import assert_sound
 from tests.change_plan.second_opinion import objections
 from tests.documents.change_steps.changes import pool, sound

@@ -15,7 +15,7 @@ from planner.core.stored_baseline import starts_from, with_shareable_baseline
 from planner.designer.planned_changes import replace_servers
 from planner.documents.build_progress import Task, step_progress
 from planner.documents.change_steps import task_steps
-from planner.schema import OwnWork, StepNote, Witness
+from planner.engine.schema import OwnWork, StepNote, Witness
 from planner.services.build_records import attempts, mark_tasks_complete, ticks_of
 from planner.services.plans.saving import create_plan
 from tests.documents.test_change_plan import text_of

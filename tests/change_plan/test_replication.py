@@ -12,9 +12,9 @@ from planner.designer.change_request import ChangeRequest, apply_request
 from planner.documents.build_progress import step_progress
 from planner.documents.change_steps import task_steps
 from planner.documents.content.document_info import Attempt
+from planner.engine.schema import RecoveryGroup
+from planner.engine.schema.health import Observation
 from planner.importers.cluster_report import new_plan
-from planner.schema import RecoveryGroup
-from planner.schema.health import Observation
 from tests.change_plan.replacements import ANSWERS, waves_of
 from tests.change_plan.second_opinion import objections
 from tests.documents.change_steps.reading import actions, first_task, steps_of, text_of

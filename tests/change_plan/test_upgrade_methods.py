@@ -10,7 +10,7 @@ from planner.change_plan.upgrade_summary import method_statement
 from planner.change_plan.waits import wait_statements
 from planner.core.baseline import start_change
 from planner.core.paths import change_part, with_value
-from planner.schema import Observation
+from planner.engine.schema import Observation
 from tests.change_plan.invariants import assert_sound
 from tests.change_plan.second_opinion import objections
 from tests.change_plan.test_tasks import with_set_teams

@@ -10,9 +10,9 @@ from planner.change_plan import ProjectDates, change_plan, dated_tasks
 from planner.change_plan.outline import recorded_names
 from planner.core.baseline import start_change
 from planner.core.paths import change_part, with_value
+from planner.engine.schema import Observation, OwnWork
 from planner.offers.published import PublishedTexts
 from planner.offers.task_dates import published_task_dates
-from planner.schema import Observation, OwnWork
 from tests.change_plan.migrations import with_work
 from tests.change_plan.test_even_waves import SATURDAYS, as_stored
 from tests.support.faults import cluster_with

@@ -14,7 +14,7 @@ from planner.change_plan.new_cluster.wave_editing import (
     with_earliest_date,
     with_vms_moved,
 )
-from planner.schema import Application, FixedWave
+from planner.engine.schema import Application, FixedWave
 from tests.change_plan.migrations import (
     contents,
     migration,

@@ -9,7 +9,7 @@ from planner import cli, plan_json
 from planner.documents.netbox.mapping import netbox_objects
 from planner.documents.netbox.objects import KINDS, slug
 from planner.documents.netbox.rest import NetBox, NetBoxError, error_messages
-from planner.schema import Client, Cluster, Site
+from planner.engine.schema import Client, Cluster, Site
 from tests.support.builders import a_plan, example
 from tests.support.netbox_api import LATER, TOKEN, StandIn
 

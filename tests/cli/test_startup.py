@@ -23,7 +23,7 @@ def imported_by(*arguments):
 
 @pytest.mark.parametrize("option", ["--version", "--help"])
 def test_global_option_imports_no_command(option):
-    assert not imported_by(option) & {"planner.schema", "planner.rules", "planner.cli.check"}
+    assert not imported_by(option) & {"planner.engine.schema", "planner.rules", "planner.cli.check"}
 
 
 def test_check_imports_only_the_rules():

@@ -6,7 +6,7 @@ import zipfile
 
 import pytest
 
-from planner.schema import Vm
+from planner.engine.schema import Vm
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan
 

@@ -12,12 +12,12 @@ from planner.core.pending_purchases import as_change, improved_in_place
 from planner.designer.planned_changes import add_node
 from planner.documents.proposal.hardware_prices import plan_prices
 from planner.documents.proposal.languages import LANGUAGES
+from planner.engine.schema import Switch
 from planner.importers.cluster_report.as_read import new_plan
 from planner.importers.cluster_report.report import read_cluster_report
 from planner.offers.pieces import pieces
 from planner.offers.purchases import purchases
 from planner.recommendation import recommend
-from planner.schema import Switch
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import read_offer
 from planner.services.plans.saving import create_plan

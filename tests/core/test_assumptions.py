@@ -7,7 +7,7 @@ from planner import plan_json
 from planner.core.assumptions import assumed_places, confirm, confirm_edited
 from planner.core.plan import Plan
 from planner.core.rename_detection import apply_renames
-from planner.schema import Assumption, Node
+from planner.engine.schema import Assumption, Node
 
 MEMORY = Assumption(field="nodes/*/memory_gib", reason="The smallest that fits", sort="order")
 EDITION = Assumption(field="edition", reason="More than two Windows guests", sort="order")

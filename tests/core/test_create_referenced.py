@@ -6,7 +6,7 @@ import pytest
 
 from planner.core.create_referenced import create_referenced
 from planner.core.references import reference_faults
-from planner.schema import (
+from planner.engine.schema import (
     Interface,
     LiveMigration,
     Network,

@@ -14,7 +14,7 @@ from planner.core.plan import Plan
 from planner.core.references import reference_faults, references_to
 from planner.core.renaming import canonical, remove_references, rename_references
 from planner.core.structure import KEYS
-from planner.schema import (
+from planner.engine.schema import (
     AcceptedFinding,
     Certification,
     Cluster,

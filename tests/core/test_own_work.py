@@ -12,8 +12,8 @@ from planner.core.baseline import start_change, with_baseline
 from planner.core.merge import merge
 from planner.core.plan_templates import for_other_clients
 from planner.core.sections import section_content
-from planner.schema import MaintenanceWindow, OwnStep, OwnTask, OwnWork, StepNote, TaskEdit
-from planner.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
+from planner.engine.schema import MaintenanceWindow, OwnStep, OwnTask, OwnWork, StepNote, TaskEdit
+from planner.engine.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from tests.support.builders import a_plan
 
 WORK = OwnWork(

@@ -4,7 +4,7 @@ import pytest
 
 from planner.core import paths
 from planner.core.plan import Plan
-from planner.schema import Nic, Node
+from planner.engine.schema import Nic, Node
 
 PLAN = Plan(
     title="Paths",

@@ -5,7 +5,7 @@ import pytest
 from planner.core.caching import once_per_plan
 from planner.core.paths import path
 from planner.core.plan import VERSIONS, PlacedAddress, at_least
-from planner.schema import Interface, NicTeam, VirtualSwitch
+from planner.engine.schema import Interface, NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, a_vm_nic
 
 

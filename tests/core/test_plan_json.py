@@ -9,7 +9,7 @@ from planner import plan_json
 from planner.core.labels import FIELDS, choices
 from planner.core.plan import Plan
 from planner.core.structure import field_annotations, part_of
-from planner.schema import Drive
+from planner.engine.schema import Drive
 from tests.support.builders import EXAMPLES
 
 MINIMAL = {

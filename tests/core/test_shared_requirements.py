@@ -1,7 +1,7 @@
 from dataclasses import replace
 
 from planner.core.shared_requirements import follow_requirements
-from planner.schema import Requirement
+from planner.engine.schema import Requirement
 from tests.support.builders import a_plan
 
 NIGHT, AUDIT = Requirement(name="Runs at night", said_by="Ann"), Requirement(name="Audit")

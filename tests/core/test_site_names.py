@@ -18,10 +18,10 @@ from planner.core.renaming import canonical
 from planner.diagrams.cluster import DrawingOptions, draw_cluster, standalone_svg
 from planner.documents.build_plan import build_plan
 from planner.documents.netbox.mapping import netbox_objects
+from planner.engine.schema import SiteLink
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.rules import RULES, check
 from planner.rules.queries.network import highest_weights
-from planner.schema import SiteLink
 from planner.sizing.node_count import site_count
 from planner.web.rules.examples import examples
 from tests.documents.conftest import INFO

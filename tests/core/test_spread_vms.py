@@ -13,12 +13,12 @@ from planner.core.renaming import remove_references, rename_references
 from planner.core.vms import split_by_volume, volumes_of
 from planner.documents import vm_sheets
 from planner.documents.build_steps.vm_data import vm_data
+from planner.engine.schema import VmDisk
 from planner.importers.cluster_report import read_cluster_report
 from planner.importers.vms.inventory import Inventory, SourceDisk, SourceVm
 from planner.importers.vms.merge import merge_inventory
 from planner.importers.vms.selection import ImportChoices
 from planner.rules import check
-from planner.schema import VmDisk
 from tests.support.builders import example
 from tests.support.cluster_reports import report_bytes
 

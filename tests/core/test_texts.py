@@ -3,7 +3,7 @@
 import pytest
 from hypothesis import given
 
-from planner.schema.fields import normalize_line, normalize_text, one_line
+from planner.engine.schema.fields import normalize_line, normalize_text, one_line
 from tests.support.strategies import any_text
 
 

@@ -1,5 +1,5 @@
 from planner.core import vms as workload
-from planner.schema import DynamicMemory
+from planner.engine.schema import DynamicMemory
 from tests.support.builders import a_plan, a_vm, a_vm_disk, a_vm_nic
 
 WEB = a_vm(

@@ -18,8 +18,8 @@ from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import quick_start
 from planner.designer.stage import run_stages
 from planner.designer.stages.vms import vm_row
+from planner.engine.schema import Certification
 from planner.rules import Level, check
-from planner.schema import Certification
 from tests.sizing import answer_sets
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import example

@@ -12,9 +12,9 @@ from planner.designer.questions.answers import default_answers
 from planner.designer.stages.storage import storage_types
 from planner.designer.stages.vms import vm_row
 from planner.designer.topics import assumed_topics
+from planner.engine.schema import Vm, VmDisk, VmNic
 from planner.rules import check
 from planner.rules.team_policy import NO_POLICY, TeamPolicy
-from planner.schema import Vm, VmDisk, VmNic
 
 MANY_VMS = (vm_row(count=300, vcpus=4, memory_gib=16, disk_gib=100),)
 IMPORTED = (

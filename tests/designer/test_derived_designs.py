@@ -10,8 +10,8 @@ from planner.core.assumptions import assumed_places, confirm_edited
 from planner.core.vms import volumes_of
 from planner.designer.answering import answers_of, change_answers, derive
 from planner.designer.quick_start import quick_start
+from planner.engine.schema import Vm, VmDisk
 from planner.rules import Level, check
-from planner.schema import Vm, VmDisk
 from planner.sizing.licenses import licenses_by_placement
 from planner.sizing.node_count import Workload
 from planner.sizing.prices import LICENSE_PRICES

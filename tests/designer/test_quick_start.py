@@ -14,8 +14,8 @@ from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import quick_start
 from planner.designer.reasons import REASONS
 from planner.designer.stages.vms import vm_row
+from planner.engine.schema import Vm, VmNic
 from planner.rules import check
-from planner.schema import Vm, VmNic
 from tests.sizing.answer_sets import SETS, THREE_NODES, answers_of
 
 # The fields of a derived plan that come from answers and are therefore not assumptions.

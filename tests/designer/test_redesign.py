@@ -14,8 +14,8 @@ from planner.designer.answering import answers_of, change_answers, with_design
 from planner.designer.port_traffic import ports_of
 from planner.designer.questions.cards import added_card
 from planner.designer.stages.vms import vm_row
+from planner.engine.schema import Vm, VmDisk, VmNic
 from planner.rules import Level, check
-from planner.schema import Vm, VmDisk, VmNic
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES
 

@@ -12,7 +12,7 @@ from planner.core.vms import volumes_of
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
 from planner.designer.shared_workload import follow_workload, has_same_workload
-from planner.schema import RecoveryGroup, VmDisk
+from planner.engine.schema import RecoveryGroup, VmDisk
 
 
 @pytest.fixture(scope="module")

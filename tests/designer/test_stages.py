@@ -9,7 +9,7 @@ from planner.core.renaming import without_broken_references
 from planner.core.vms import volumes_of
 from planner.designer.design import as_entered, design
 from planner.designer.quick_start import quick_start
-from planner.schema import Network, Node, Switch, Volume
+from planner.engine.schema import Network, Node, Switch, Volume
 from tests.designer.test_changed_answers import changed, faults_of
 
 

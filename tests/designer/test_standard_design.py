@@ -4,7 +4,7 @@ from dataclasses import fields, replace
 
 import pytest
 
-from planner import plan_json, schema
+from planner import plan_json
 from planner.core.paths import parts_at, with_value
 from planner.core.plan import Plan
 from planner.core.standby import standby_ports
@@ -15,9 +15,10 @@ from planner.designer.questions.answers import default_answers
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
 from planner.designer.standard_design import KEPT, standard_design
+from planner.engine import schema
+from planner.engine.schema import Client
+from planner.engine.schema.field_info import fields_with
 from planner.rules import check
-from planner.schema import Client
-from planner.schema.field_info import fields_with
 from tests.support.builders import EXAMPLES
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.generated import count_cases

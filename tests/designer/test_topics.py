@@ -10,7 +10,7 @@ from planner.designer import topic_values as values
 from planner.designer.reasons import REASONS
 from planner.designer.running_cluster import OWNED_FIELDS
 from planner.designer.topics import TOPICS, assumed_topics, topic_of
-from planner.schema import Assumption, Cluster, Mpio, Quorum, Storage, Witness
+from planner.engine.schema import Assumption, Cluster, Mpio, Quorum, Storage, Witness
 from tests.support.builders import (
     EXAMPLES,
     a_network,

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.schema import Interface, NicTeam, Node, VirtualSan, VmHba
+from planner.engine.schema import Interface, NicTeam, Node, VirtualSan, VmHba
 from tests.designs import converged, fabrics, parts as p, workload
 from tests.designs.old_racks import a_vm_switch
 

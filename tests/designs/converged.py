@@ -1,6 +1,6 @@
 """Building blocks for test designs whose host virtual NICs share a switch on a SET team."""
 
-from planner.schema import Interface, NicTeam, VirtualSwitch, Volume
+from planner.engine.schema import Interface, NicTeam, VirtualSwitch, Volume
 from tests.designs import parts as p
 
 

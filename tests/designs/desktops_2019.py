@@ -1,6 +1,6 @@
 """A valid test design for virtual desktops on Windows Server 2019."""
 
-from planner.schema import Mpio, Node, Quorum, Storage, Witness
+from planner.engine.schema import Mpio, Node, Quorum, Storage, Witness
 from tests.designs import converged, parts as p, workload
 
 V = "2019"

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.schema import Interface, Mpio, Node, Quorum, Storage, Witness
+from planner.engine.schema import Interface, Mpio, Node, Quorum, Storage, Witness
 from tests.designs import converged, parts as p, workload
 
 

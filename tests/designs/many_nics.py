@@ -1,6 +1,15 @@
 """A valid test design with dedicated NICs for each traffic type, SR-IOV and guest clusters."""
 
-from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
+from planner.engine.schema import (
+    Interface,
+    Mpio,
+    NicTeam,
+    Node,
+    Quorum,
+    Storage,
+    VirtualSwitch,
+    Witness,
+)
 from tests.designs import parts as p, workload
 
 

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.schema import ArrayPort, Interface, Mpio, Volume
+from planner.engine.schema import ArrayPort, Interface, Mpio, Volume
 from tests.designs import converged, further, parts as p, windows_2022, workload
 
 MPIO = Mpio(enabled=True, dsm="microsoft", policy="Round Robin")

@@ -1,6 +1,6 @@
 """Valid test designs for large Fibre Channel clusters on Windows Server 2008 R2 and 2012."""
 
-from planner.schema import Interface, NicTeam, Node, VirtualSwitch
+from planner.engine.schema import Interface, NicTeam, Node, VirtualSwitch
 from tests.designs import fabrics, parts as p, workload
 
 

@@ -1,6 +1,15 @@
 """A valid test design for an array that requires all iSCSI NICs to be in one subnet."""
 
-from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
+from planner.engine.schema import (
+    Interface,
+    Mpio,
+    NicTeam,
+    Node,
+    Quorum,
+    Storage,
+    VirtualSwitch,
+    Witness,
+)
 from tests.designs import parts as p, workload
 
 

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.schema import Interface
+from planner.engine.schema import Interface
 from tests.designs import converged, parts as p
 from tests.designs.windows_2022 import switchless_2022
 

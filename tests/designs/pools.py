@@ -1,6 +1,6 @@
 """Valid Storage Spaces Direct test designs: nested mirror, three-node RoCE and campus cluster."""
 
-from planner.schema import (
+from planner.engine.schema import (
     Drive,
     Interface,
     Mpio,

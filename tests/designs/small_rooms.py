@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.schema import DomainController, Interface, Node
+from planner.engine.schema import DomainController, Interface, Node
 from tests.designs import converged, fabrics, parts as p, pools, workload
 
 

@@ -1,6 +1,6 @@
 """Valid sample designs: a two-site cluster with separate subnets, and a hybrid SSD and HDD pool."""
 
-from planner.schema import (
+from planner.engine.schema import (
     Drive,
     Interface,
     Mpio,

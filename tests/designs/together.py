@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.schema import Node, Quorum, Storage, Volume, Witness
+from planner.engine.schema import Node, Quorum, Storage, Volume, Witness
 from tests.designs import converged, fabrics, parts as p, pools, workload
 
 

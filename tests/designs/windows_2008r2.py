@@ -1,6 +1,15 @@
 """Valid Windows Server 2008 R2 designs: one with vendor NIC teaming and one without a witness."""
 
-from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
+from planner.engine.schema import (
+    Interface,
+    Mpio,
+    NicTeam,
+    Node,
+    Quorum,
+    Storage,
+    VirtualSwitch,
+    Witness,
+)
 from tests.designs import parts as p, workload
 
 

@@ -1,6 +1,15 @@
 """A valid Windows Server 2012 design with two nodes on shared SAS storage."""
 
-from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
+from planner.engine.schema import (
+    Interface,
+    Mpio,
+    NicTeam,
+    Node,
+    Quorum,
+    Storage,
+    VirtualSwitch,
+    Witness,
+)
 from tests.designs import parts as p, workload
 
 

@@ -1,6 +1,15 @@
 """Valid Windows Server 2012 R2 designs: blades with partitioned NICs, and a converged LAN."""
 
-from planner.schema import Interface, Mpio, NicTeam, Node, Quorum, Storage, VirtualSwitch, Witness
+from planner.engine.schema import (
+    Interface,
+    Mpio,
+    NicTeam,
+    Node,
+    Quorum,
+    Storage,
+    VirtualSwitch,
+    Witness,
+)
 from tests.designs import parts as p, workload
 
 

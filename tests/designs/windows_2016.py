@@ -1,6 +1,6 @@
 """Valid Windows Server 2016 designs: one on Fibre Channel and one on SMB file shares."""
 
-from planner.schema import (
+from planner.engine.schema import (
     Interface,
     Mpio,
     NicTeam,

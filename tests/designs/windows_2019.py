@@ -1,6 +1,6 @@
 """Valid Windows Server 2019 designs: a converged SET team with iSCSI, and a two-site cluster."""
 
-from planner.schema import Interface, Mpio, Node, Quorum, Site, SiteLink, Storage, Witness
+from planner.engine.schema import Interface, Mpio, Node, Quorum, Site, SiteLink, Storage, Witness
 from tests.designs import converged, parts as p, workload
 
 V = "2019"

@@ -1,6 +1,6 @@
 """Valid Windows Server 2022 designs: a two-node switchless cluster and a 16-node cluster."""
 
-from planner.schema import Drive, Interface, Mpio, Node, Quorum, Storage, Witness
+from planner.engine.schema import Drive, Interface, Mpio, Node, Quorum, Storage, Witness
 from tests.designs import converged, parts as p, workload
 
 CLOUD = Witness(type="cloud", on_cluster=False, uses_dfs=False)

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.schema import Directory, Drive, Interface, Mpio, Node, Quorum, Storage, Witness
+from planner.engine.schema import Directory, Drive, Interface, Mpio, Node, Quorum, Storage, Witness
 from tests.designs import converged, parts as p, workload
 
 CLOUD = Witness(type="cloud", on_cluster=False, uses_dfs=False)

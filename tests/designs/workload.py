@@ -1,6 +1,6 @@
 """Factories for the storage arrays, LUNs and VMs used in the valid sample designs."""
 
-from planner.schema import ArrayPort, DynamicMemory, StorageArray, Vm, VmDisk, VmNic, Volume
+from planner.engine.schema import ArrayPort, DynamicMemory, StorageArray, Vm, VmDisk, VmNic, Volume
 from tests.designs.parts import certified
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from planner.diagrams.capacity import NARROW, WIDE, capacity_diagram
 from planner.diagrams.text import width_of
-from planner.schema import CapacityPolicy
+from planner.engine.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm
 
 

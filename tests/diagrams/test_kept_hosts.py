@@ -10,7 +10,7 @@ from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.panels import Panel, draw_panels
 from planner.diagrams.cluster.shapes import Rect, Text, walk
 from planner.diagrams.cluster.today_and_afterward import draw_today_and_afterward
-from planner.schema import OldHost
+from planner.engine.schema import OldHost
 from tests.support.kept_hosts import one_kept_host
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from planner.diagrams.ethernet import ethernet_diagram, ethernet_topology
 from planner.diagrams.storage import storage_diagram, storage_topology
-from planner.schema import ArrayPort, Drive, Storage
+from planner.engine.schema import ArrayPort, Drive, Storage
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -10,7 +10,7 @@ from planner.core.branding import LOGO_START
 from planner.core.references import ref_of
 from planner.core.structure import field_annotations
 from planner.documents.content.document_info import DocumentInfo
-from planner.schema.fields import FreeText, Normalized
+from planner.engine.schema.fields import FreeText, Normalized
 
 # Strings that must appear verbatim in a document and must not be interpreted.
 MARKUP = (

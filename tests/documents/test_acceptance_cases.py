@@ -15,7 +15,7 @@ from planner.documents.acceptance.test_cases import choose_failover_tests
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.documents.chapters.acceptance import untested_failures
-from planner.schema import Quorum, Witness
+from planner.engine.schema import Quorum, Witness
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.build_steps.plans import printed
 from tests.documents.corpus import for_every_plan, plan_named

@@ -10,6 +10,7 @@ from planner.core.hosted_arrays import host_of, is_hosted, mirror_networks
 from planner.documents.build_steps import steps
 from planner.documents.chapters.procedures import procedures
 from planner.documents.chapters.storage import array_table
+from planner.engine.schema import ArrayPort
 from planner.rules.base import Unknown
 from planner.rules.checks.network.addresses import duplicate_address
 from planner.rules.checks.quorum.sites import replica_too_far_away
@@ -17,7 +18,6 @@ from planner.rules.checks.storage.array_ports import too_many_cables
 from planner.rules.checks.storage.paths import single_path
 from planner.rules.checks.storage.reach import array_missing_on_a_network
 from planner.rules.checks.storage.replication import no_copy_in_another_site
-from planner.schema import ArrayPort
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -10,8 +10,8 @@ from planner.designer.topic_values import guests
 from planner.documents.build_plan import annex, build_plan
 from planner.documents.chapters.assumptions import assumed_values
 from planner.documents.html import document_html
+from planner.engine.schema import Assumption
 from planner.rules import check
-from planner.schema import Assumption
 from tests.documents.conftest import INFO, ISSUED, example
 from tests.documents.corpus import plan_named
 from tests.sizing.answer_sets import THREE_NODES

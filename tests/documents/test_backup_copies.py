@@ -16,7 +16,7 @@ from planner.documents.deal import deal
 from planner.documents.proposal.build_days import build_minutes
 from planner.documents.proposal.preparation import unpriced_purchase_remarks
 from planner.documents.work import work_stages
-from planner.schema import OtherServer
+from planner.engine.schema import OtherServer
 from planner.services.plans.saving import create_plan
 from planner.web.order.goods import describe_goods
 from tests.agreement.extras import design, today

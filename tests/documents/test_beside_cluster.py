@@ -15,10 +15,10 @@ from planner.core.rename_detection import apply_renames
 from planner.designer.planned_changes import replace_array, replace_servers
 from planner.documents.open_questions import open_questions
 from planner.documents.proposal.english.measures import change_name
+from planner.engine.schema import Certification
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.recommendation import recommend
 from planner.rules import check
-from planner.schema import Certification
 from tests.documents.proposal import test_promises as proposal
 from tests.documents.test_change_plan import steps_of, text_of
 from tests.support.running import running_cluster

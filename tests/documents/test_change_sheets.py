@@ -10,8 +10,8 @@ from planner.designer.planned_changes import add_node, replace_servers, replace_
 from planner.documents.change_chapters.approval_page import change_title
 from planner.documents.change_chapters.team_sheets import team_sheets
 from planner.documents.content.blocks import Table
+from planner.engine.schema import OwnTask, OwnWork
 from planner.recommendation import recommend
-from planner.schema import OwnTask, OwnWork
 from tests.change_plan.test_connections import answered
 from tests.change_plan.test_tasks import sound
 from tests.documents.conftest import INFO

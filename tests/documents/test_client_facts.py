@@ -15,9 +15,9 @@ from planner.documents.build_steps.guesses import Guess
 from planner.documents.change_chapters import team_values
 from planner.documents.change_steps.blanks import with_guesses
 from planner.documents.chapters.summary_failures import failures_by_kind
+from planner.engine.schema import Observation
 from planner.recommendation import recommend
 from planner.rules import RULES
-from planner.schema import Observation
 from tests.recommendation.designs import client_cluster, keys
 
 FULL = {"CSV01": "8 TB, 8% free"}

@@ -12,7 +12,7 @@ from planner.documents.content.document import Document, change_texts, tint
 from planner.documents.content.steps import AcceptanceTable, Caution, Checkbox, Commands, StepBlock
 from planner.documents.html import document_html
 from planner.documents.word.writer import write_word
-from planner.schema.fields import printable_text
+from planner.engine.schema.fields import printable_text
 from tests.documents.proposal.reading import Html, no_pictures, word_text
 
 SVG = SafeString('<svg width="10" height="5"><title>Drawn</title></svg>')

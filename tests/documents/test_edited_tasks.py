@@ -12,7 +12,7 @@ from planner.designer.planned_changes import add_node
 from planner.documents.printing import build_plan_document
 from planner.documents.registers import register_workbook
 from planner.documents.word.writer import write_word
-from planner.schema import OwnTask, TaskEdit
+from planner.engine.schema import OwnTask, TaskEdit
 from tests.change_plan.own_work import improved, with_work
 from tests.change_plan.test_own_edits import new_cluster
 from tests.change_plan.test_tasks import sound

@@ -1,6 +1,6 @@
 from planner.documents.chapters.failures import restart_blocks
 from planner.documents.content.blocks import Text
-from planner.schema import CapacityPolicy
+from planner.engine.schema import CapacityPolicy
 from tests.documents.test_chapter_tables import texts
 from tests.support.builders import a_node, a_plan, a_vm
 

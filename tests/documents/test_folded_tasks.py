@@ -23,8 +23,8 @@ from planner.documents.content.blocks import Table
 from planner.documents.content.document_info import Attempt
 from planner.documents.content.steps import Caution, Checklist, Commands, StepBlock
 from planner.documents.printing import build_plan_document
-from planner.schema import OwnStep, OwnWork, StepNote
-from planner.schema.work import MaintenanceWindow, TaskEdit
+from planner.engine.schema import OwnStep, OwnWork, StepNote
+from planner.engine.schema.work import MaintenanceWindow, TaskEdit
 from tests.change_plan.random_changes import random_change
 from tests.documents.change_steps.changes import CHANGES, SERVER, change, sound
 from tests.documents.conftest import INFO

@@ -14,7 +14,7 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.offered_work import client_duties, offered_work
 from planner.documents.proposal.preparation import prepare
 from planner.documents.work import work_stages
-from planner.schema import TaskEdit
+from planner.engine.schema import TaskEdit
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_dates import memory_upgrade
 from tests.change_plan.test_tasks import more_memory

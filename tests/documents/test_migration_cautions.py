@@ -15,7 +15,7 @@ from planner.core.paths import with_value
 from planner.core.working_days import DAY
 from planner.documents.build_steps.conversion.tools import transfer
 from planner.documents.chapters.vms import vms as vm_chapter
-from planner.schema import MaintenanceWindow, OldHost, VmDisk
+from planner.engine.schema import MaintenanceWindow, OldHost, VmDisk
 from planner.vmware.task_calendar import task_calendar
 from planner.vmware.wave_workbook import wave_workbook
 from tests.change_plan.migrations import migration, servers, vm, with_work

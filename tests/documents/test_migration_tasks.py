@@ -14,7 +14,7 @@ from planner.core.formatting import date
 from planner.documents.build_zip import pack
 from planner.documents.printing import build_plan_document
 from planner.documents.register_sheets import build_steps
-from planner.schema import MaintenanceWindow, OldHost, OwnStep, OwnTask, TaskEdit
+from planner.engine.schema import MaintenanceWindow, OldHost, OwnStep, OwnTask, TaskEdit
 from tests.change_plan.migrations import migration, servers, vm, with_work
 from tests.documents.build_steps.plans import by_key
 from tests.documents.change_steps.changes import sound

@@ -9,7 +9,7 @@ import pytest
 
 from planner import plan_json
 from planner.documents.netbox.files import FILES, few_netbox_files, netbox_files, netbox_zip
-from planner.schema import Cable
+from planner.engine.schema import Cable
 from tests.support.builders import EXAMPLES, example
 
 DEVICE, VM = "device.description", "virtual_machine.description"

@@ -21,8 +21,8 @@ from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.summary import describe_design
 from planner.documents.chapters.summary_failures import failures_by_kind, name_kinds
 from planner.documents.content.blocks import Table
+from planner.engine.schema import Certification, Quorum, Witness
 from planner.rules import check
-from planner.schema import Certification, Quorum, Witness
 from tests.documents.conftest import INFO, html_of
 from tests.documents.corpus import for_every_plan, plan_named, texts_of
 

@@ -10,7 +10,7 @@ from planner.documents.chapters.procedures import procedures
 from planner.documents.chapters.settings import settings
 from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.vms import vms
-from planner.schema import Assumption
+from planner.engine.schema import Assumption
 from tests.documents.build_steps.plans import by_key, printed
 from tests.documents.corpus import plan_named, texts_of
 

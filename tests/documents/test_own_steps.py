@@ -17,7 +17,7 @@ from planner.documents.printing import build_plan_document
 from planner.documents.registers import register_workbook
 from planner.documents.word.writer import write_word
 from planner.documents.work import work_stages
-from planner.schema import OwnStep, OwnWork, StepNote
+from planner.engine.schema import OwnStep, OwnWork, StepNote
 from tests.documents.change_steps.changes import CHANGES, change
 from tests.documents.conftest import INFO, html_of
 from tests.project.test_text_stays_text import no_pictures

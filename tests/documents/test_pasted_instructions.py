@@ -3,7 +3,7 @@
 from planner.change_plan import change_plan
 from planner.documents.build_steps.own_steps import with_own_steps
 from planner.documents.build_steps.own_task import own_task_step
-from planner.schema import OwnStep, OwnTask, OwnWork
+from planner.engine.schema import OwnStep, OwnTask, OwnWork
 from tests.change_plan.own_work import improved, with_work
 
 MARKERS = ("1. ", "2) ", "(3) ", "4.", "Step 5: ", "5.1\t", " b) ", "- ", "\uf0b7\t", "6. * [ ] ")

@@ -10,9 +10,9 @@ from planner.documents.content.blocks import Table
 from planner.documents.netbox.mapping import netbox_objects
 from planner.documents.prerequisites.network import network
 from planner.documents.prerequisites.switch_links import links_and_uplinks
+from planner.engine.schema import NicTeam
 from planner.importers.cluster_report import read_cluster_report
 from planner.offers.pieces import pieces
-from planner.schema import NicTeam
 from tests.designs import DESIGNS
 from tests.support.builders import example
 from tests.support.cluster_reports import report_bytes

@@ -4,7 +4,7 @@ import pytest
 
 from planner.designer.quick_start import quick_start
 from planner.documents.chapters.quorum import quorum_outcomes
-from planner.schema import Quorum, Witness
+from planner.engine.schema import Quorum, Witness
 from tests.support.builders import a_node, a_plan
 
 

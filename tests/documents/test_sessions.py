@@ -3,7 +3,7 @@
 import pytest
 
 from planner.documents.chapters.iscsi_sessions import expected_paths
-from planner.schema import ArrayPort, Mpio
+from planner.engine.schema import ArrayPort, Mpio
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -18,10 +18,10 @@ from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.storage_sizing import storage_sizing
 from planner.documents.content.blocks import DASH, Table
 from planner.documents.html import document_html
+from planner.engine.schema import Quorum, Witness
 from planner.recommendation import recommend
 from planner.rules import check
 from planner.rules.stages import stage_of
-from planner.schema import Quorum, Witness
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 from tests.documents.test_opening_chapters import TWO_NODES, summary_of, text_of

@@ -9,7 +9,7 @@ from planner.documents.build_steps.recovery import other_site
 from planner.documents.chapters.failure_summary import failure_table
 from planner.documents.chapters.recovery import recovery_table
 from planner.documents.chapters.resilience import node_failure_sentence
-from planner.schema import RecoveryGroup, Vm, VmDisk
+from planner.engine.schema import RecoveryGroup, Vm, VmDisk
 from tests.documents.corpus import plan_named
 
 DISKS = (VmDisk(name="System", size_gib=100),)

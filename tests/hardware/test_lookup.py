@@ -12,7 +12,7 @@ from planner.core.known_hardware.processors import (
     is_processor_model,
 )
 from planner.core.known_hardware.servers import find_server
-from planner.schema import Node, Processor
+from planner.engine.schema import Node, Processor
 
 
 @pytest.mark.parametrize(

@@ -3,6 +3,7 @@
 import pytest
 
 from planner.core.field_paths import leaves
+from planner.engine.schema import Vm
 from planner.importers.column_headers import (
     join_second_row,
     matching_option,
@@ -11,7 +12,6 @@ from planner.importers.column_headers import (
     split_unit,
 )
 from planner.importers.known_headers import SPELLINGS
-from planner.schema import Vm
 
 
 def asked(line, part="Vm"):

@@ -8,6 +8,7 @@ from hypothesis import given, settings, strategies as st
 
 from planner import plan_json, sandbox
 from planner.core.renaming import canonical
+from planner.engine.schema import Vm, VmDisk, VmNic
 from planner.importers import table_export
 from planner.importers.columns import ColumnIndex
 from planner.importers.known_headers import SPELLINGS
@@ -17,7 +18,6 @@ from planner.importers.vms.files import MissingColumnsError
 from planner.importers.vms.merge import RowOutcome, merge_inventory
 from planner.importers.vms.own_list import vm_table
 from planner.importers.vms.selection import ImportChoices
-from planner.schema import Vm, VmDisk, VmNic
 from tests.importers.test_vm_exports import read
 from tests.support.builders import a_plan, a_volume, storage
 

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.schema import Storage, VirtualSwitch
 from planner.importers.vms.import_history import follow_renames
 from planner.importers.vms.inventory import (
     Inventory,
@@ -14,7 +15,6 @@ from planner.importers.vms.inventory import (
 )
 from planner.importers.vms.merge import REMOVED, RowOutcome, merge_inventory
 from planner.importers.vms.selection import ImportChoices
-from planner.schema import Storage, VirtualSwitch
 from tests.support.builders import a_plan, a_vm, a_vm_disk, a_volume, storage
 
 DISK = SourceDisk("Hard disk 1", 80)

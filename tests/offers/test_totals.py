@@ -15,9 +15,9 @@ from planner.core.guest_os import is_desktop
 from planner.designer.quick_start import quick_start
 from planner.documents.proposal.hardware_prices import as_planned, plan_prices, with_pieces
 from planner.documents.proposal.languages import LANGUAGES
+from planner.engine.schema import Hba, Nic, Node, StorageArray, Switch
 from planner.offers.prices import total
 from planner.offers.schema import Offer, Option, Price
-from planner.schema import Hba, Nic, Node, StorageArray, Switch
 from planner.services.offers.quantities import with_option
 from tests.support.any_plan import REAL, for_any
 from tests.support.builders import EXAMPLES

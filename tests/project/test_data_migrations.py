@@ -7,6 +7,7 @@ from django.apps import apps
 from django.db import connection
 
 from planner.documents.build_progress import ONCE, Task
+from planner.engine.schema import Certification
 from planner.models import (
     Hba,
     Membership,
@@ -18,7 +19,6 @@ from planner.models import (
     SectionDocument,
     Storage,
 )
-from planner.schema import Certification
 from planner.services.build_records import mark_tasks_complete
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan

@@ -8,8 +8,8 @@ from zipfile import ZipFile
 import pytest
 from django.utils import timezone
 
+from planner.engine.schema import Client
 from planner.models import Action, Event, Guest, Plan as PlanRow, Project, Release
-from planner.schema import Client
 from planner.services.backup.integrity_check import find_integrity_problems
 from planner.services.clients.archive import client_archive
 from planner.services.clients.client_choice import ClientChange

@@ -37,11 +37,11 @@ from planner.documents.netbox.files import netbox_zip
 from planner.documents.pdf.typesetter import Typesetter
 from planner.documents.proposal.canvas import Canvas
 from planner.documents.word.writer import write_word
+from planner.engine.schema import Client
+from planner.engine.schema.fields import one_line, printable_text
 from planner.importers.table_export import ExportTable, write_table
 from planner.importers.text_tables import unescape_formula
 from planner.paths import PACKAGE
-from planner.schema import Client
-from planner.schema.fields import one_line, printable_text
 from planner.services import mail
 from planner.services.plans.saving import create_plan
 from planner.vmware.task_calendar import task_calendar

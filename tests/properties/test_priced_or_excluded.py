@@ -10,10 +10,10 @@ from planner.core.paths import map_parts, replace_at
 from planner.designer.quick_start import quick_start
 from planner.documents.deal.price_lines import suggested_lines, with_planned_purchases
 from planner.documents.proposal.preparation import prepare, unpriced_purchase_remarks
+from planner.engine.schema import Drive
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED
 from planner.offers.schema import Price
-from planner.schema import Drive
 from tests.documents.proposal.test_promises import INFO
 from tests.offers.test_purchases import with_nodes_changed
 from tests.support.clusters import any_cluster, for_any_cluster, seeded

@@ -22,9 +22,9 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.headroom import capacity
 from planner.documents.proposal.failures import SUBJECTS, outcome_of
 from planner.documents.proposal.preparation import prepare
+from planner.engine.schema import Requirement
 from planner.offers.clauses import Clause
 from planner.offers.stored_texts import clause_of
-from planner.schema import Requirement
 from tests.support.clusters import any_answers, any_cluster, for_any_cluster
 from tests.support.offers import TODAY, offer_for
 

@@ -7,9 +7,9 @@ import pytest
 from planner.core.faults import ArgumentError
 from planner.core.paths import with_value
 from planner.designer.quick_start import quick_start
+from planner.engine.schema import AcceptedFinding
 from planner.recommendation import recommend, search
 from planner.recommendation.remedies.port_assignment import Need, Port, assign
-from planner.schema import AcceptedFinding
 from tests.recommendation.designs import ENTERED, drawn_design, faults
 from tests.support.builders import example
 

@@ -8,10 +8,10 @@ from planner.change_plan import change_plan
 from planner.core.baseline import retired_devices
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest, apply_request
+from planner.engine.schema import Switch
 from planner.offers.cable_materials import ROUTES, cable_lines
 from planner.recommendation import recommend
 from planner.recommendation.requested_change import plan_request
-from planner.schema import Switch
 from tests.recommendation.designs import client_cluster, faults
 
 OLD_CLUSTER = {

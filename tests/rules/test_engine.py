@@ -13,12 +13,12 @@ from planner import plan_json, rules
 from planner.core.accepted_findings import move_accepted, subject_state
 from planner.core.plan import VERSIONS
 from planner.core.subject_labels import field_at, subject_label
+from planner.engine.schema import AcceptedFinding
 from planner.paths import source_files
 from planner.rules import RULES, Level, check, pack_version
 from planner.rules.base import Problem, Rule
 from planner.rules.facts import facts
 from planner.rules.pack import PACK_FOLDERS, _digest
-from planner.schema import AcceptedFinding
 from planner.validation.forecast import TESTS
 from tests.support.builders import EXAMPLES, a_plan, example
 from tests.support.commands import ROOT

@@ -14,8 +14,8 @@ from planner.core.labels import FIELDS
 from planner.core.plan import Plan
 from planner.core.references import ref_of
 from planner.core.structure import field_annotations, part_of, shape_of
-from planner.schema import Cable
-from planner.schema.field_info import field_infos
+from planner.engine.schema import Cable
+from planner.engine.schema.field_info import field_infos
 
 ROOT = Path(__file__).resolve().parents[2]
 ALWAYS_WRITTEN = ROOT / "tests" / "data" / "fields-always-written.json"

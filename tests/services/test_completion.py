@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.schema import Client
+from planner.engine.schema import Client
 from planner.services import sharing
 from planner.services.client_replies import ReplyError
 from planner.services.offers.first_offer import create_first_offer

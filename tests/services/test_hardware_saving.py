@@ -15,9 +15,10 @@ from django.forms import model_to_dict, modelform_factory
 from django.urls import reverse
 from django.utils import timezone
 
-from planner import plan_json, schema
+from planner import plan_json
 from planner.core.baseline import start_change
 from planner.core.paths import change_part
+from planner.engine import schema
 from planner.models import Hba, Nic, Node, Project, Storage, StorageArray
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.recycle_bin import move_to_recycle_bin

@@ -7,7 +7,7 @@ import pytest
 import time_machine
 
 from planner.change_plan import change_plan, dated_tasks
-from planner.schema import MaintenanceWindow
+from planner.engine.schema import MaintenanceWindow
 from planner.services.offers.released import told_offer
 from planner.services.plans.saving import create_plan
 from planner.services.project_schedule import project_schedule

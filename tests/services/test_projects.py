@@ -10,6 +10,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
+from planner.engine.schema import Client
 from planner.models import (
     Guest,
     Offer,
@@ -20,7 +21,6 @@ from planner.models import (
     ShareLink,
 )
 from planner.models.status_sources import StatusSource
-from planner.schema import Client
 from planner.services.clients.archive import client_archive
 from planner.services.clients.clients import client_named
 from planner.services.clients.redaction import client_pattern, redact_team

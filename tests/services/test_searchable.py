@@ -9,8 +9,8 @@ from django.db import connection
 from django.db.models import QuerySet
 from django.test.utils import CaptureQueriesContext
 
+from planner.engine.schema import Certification, Hba, Storage, StorageArray, VirtualSwitch
 from planner.models import Hba as HbaRow, Nic, NicRole, Node, Plan as PlanRow, Storage as StorageRow
-from planner.schema import Certification, Hba, Storage, StorageArray, VirtualSwitch
 from planner.services.clients.archive import related_plan_models
 from planner.services.clients.redaction import redact_plan
 from planner.services.plans import revision_storage

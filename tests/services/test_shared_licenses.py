@@ -4,7 +4,7 @@ import pytest
 
 from planner.analysis.capacity.owned_licenses import divide_licenses, licenses_afterward
 from planner.core.baseline import start_change
-from planner.schema import Vm
+from planner.engine.schema import Vm
 from planner.services.plans.today import is_outdated
 from planner.services.plans.undo import undo_save
 from tests.support.licenses import ASSURED, changed, cluster, owning, running

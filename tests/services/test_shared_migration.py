@@ -4,8 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
-from planner.schema import (
+from planner.engine.schema import (
     Application,
     ClosedDates,
     FixedWave,
@@ -13,6 +12,7 @@ from planner.schema import (
     MigrationChoices,
     OwnWork,
 )
+from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.services.clusters import create_clusters
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan

@@ -6,7 +6,7 @@ import pytest
 
 from planner.change_plan import change_plan
 from planner.change_plan.editing import ForbiddenMoveError, move_task
-from planner.schema import Node, Vm, VmSource
+from planner.engine.schema import Node, Vm, VmSource
 from planner.services.plans.saving import create_plan
 from planner.services.plans.started_waves import started_turns
 from tests.services.test_started_migration import tick

@@ -3,7 +3,7 @@
 from django.apps import apps
 
 from planner import models
-from planner.schema import Storage, StorageArray
+from planner.engine.schema import Storage, StorageArray
 from planner.services.backup.rows import models_to_back_up
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan

@@ -9,10 +9,10 @@ from django.urls import reverse
 from planner.core.baseline import start_change
 from planner.core.stored_baseline import starts_from
 from planner.designer.planned_changes import add_node
+from planner.engine.schema import Client, Requirement
 from planner.models import Guest, Node, Role
 from planner.offers.purchases import purchases
 from planner.recommendation import recommend
-from planner.schema import Client, Requirement
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import CannotPlanError, add_option, options_of
 from planner.services.offers.storing import current_offer, read_offer

@@ -5,7 +5,7 @@ from math import ceil
 
 import pytest
 
-from planner.schema import Vm
+from planner.engine.schema import Vm
 from planner.sizing.restarts import restarts, with_servers
 from planner.sizing.server_choice import compare_servers
 from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload

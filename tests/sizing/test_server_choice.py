@@ -11,8 +11,8 @@ import pytest
 
 from planner.core.plan import Plan
 from planner.designer.chosen_servers import Site, with_whole_plan
+from planner.engine.schema import CapacityPolicy, Storage
 from planner.importers.server_list import ServerOffer
-from planner.schema import CapacityPolicy, Storage
 from planner.sizing.licenses import LicensePrices, licenses_by_placement
 from planner.sizing.node_count import (
     USUAL_RATIOS,

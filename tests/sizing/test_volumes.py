@@ -3,7 +3,7 @@
 import pytest
 
 from planner.core.vms import split_by_volume
-from planner.schema import Vm, VmDisk
+from planner.engine.schema import Vm, VmDisk
 from planner.sizing.vm_volumes import place_vms
 
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from planner import plan_json
 from planner.core.plan import Plan
-from planner.schema import (
+from planner.engine.schema import (
     Certification,
     Hba,
     Interface,

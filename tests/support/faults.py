@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.core.ownership import as_today
-from planner.schema import Observation
+from planner.engine.schema import Observation
 from tests.support.builders import example
 
 SEEN_ON = "2026-12-23"

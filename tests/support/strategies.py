@@ -21,9 +21,9 @@ from planner.core.plan import Plan
 from planner.core.references import ref_of
 from planner.core.renaming import canonical
 from planner.core.structure import KEYS, field_annotations
+from planner.engine.schema.fields import Amount, FreeText, Normalized, Ref, WholeNumber
 from planner.rules import RULES, Level
 from planner.rules.team_policy import TeamPolicy
-from planner.schema.fields import Amount, FreeText, Normalized, Ref, WholeNumber
 
 LARGEST = 2**53
 # Names that collide, differ only in case, casefold oddly, or contain path and pattern characters.

@@ -4,7 +4,7 @@ import pytest
 
 from planner import plan_json, sandbox
 from planner.core.plan import Plan
-from planner.schema import Interface
+from planner.engine.schema import Interface
 from planner.validation import draft_plan
 from planner.validation.draft_plan import UNNAMED_SWITCH, plan_from_validation_report
 from planner.validation.report_files.reader import TOO_MUCH, NotAReportError, may_be_report

@@ -3,8 +3,8 @@ from dataclasses import replace
 import pytest
 
 from planner.core.plan import VERSIONS
+from planner.engine.schema import Directory, Host, Storage, VirtualSan
 from planner.rules import check
-from planner.schema import Directory, Host, Storage, VirtualSan
 from planner.validation.forecast import ExpectedOutcome, forecast
 from tests.designs import DESIGNS
 from tests.support.builders import a_node, a_plan, an_array, example

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.schema import Vm, VmDisk
+from planner.engine.schema import Vm, VmDisk
 from tests.change_plan.migrations import migration, waves
 
 ROLE = ("domain_controller",)

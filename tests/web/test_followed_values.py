@@ -7,7 +7,7 @@ from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
 from planner.designer.answering import derive
-from planner.schema import Client
+from planner.engine.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.plans.saving import create_plan, save_plan
 from tests.sizing.answer_sets import THREE_NODES

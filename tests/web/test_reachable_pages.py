@@ -14,8 +14,8 @@ from planner.core.plan import Plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.planned_changes import add_node
 from planner.designer.quick_start import quick_start
+from planner.engine.schema import Site
 from planner.models import Guest, Membership, Role
-from planner.schema import Site
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.saving import create_plan
 from planner.web.forms.part_form import PartForm

@@ -8,8 +8,8 @@ from planner.analysis.capacity.licenses import NodeLicenses, licenses, node_lice
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan, at_least
 from planner.core.vms import vms_by_guest
-from planner.schema import Node
-from planner.schema.fields import Edition, Version
+from planner.engine.schema import Node
+from planner.engine.schema.fields import Edition, Version
 
 # With more Standard license sets per node than this, Datacenter is cheaper at 2026 list prices.
 MAX_STANDARD_SETS = 5

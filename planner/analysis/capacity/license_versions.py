@@ -9,8 +9,8 @@ from planner.core.guest_os import SERVERS
 from planner.core.lifecycle import version_after
 from planner.core.plan import VERSIONS, Plan, at_least
 from planner.core.vms import vms_by_guest_system
-from planner.schema import Node, Vm
-from planner.schema.fields import Edition, Version
+from planner.engine.schema import Node, Vm
+from planner.engine.schema.fields import Edition, Version
 
 _VERSION_OF_KERNEL = {SERVERS[version]: version for version in VERSIONS}
 

@@ -23,8 +23,8 @@ from planner.core.known_hardware.nodes import known_cores
 from planner.core.paths import path
 from planner.core.plan import Plan, at_least
 from planner.core.vms import vms_by_guest, vms_by_owners
-from planner.schema import Node
-from planner.schema.fields import Edition, Version
+from planner.engine.schema import Node
+from planner.engine.schema.fields import Edition, Version
 
 WINDOWS = re.compile(r"windows|\bserver 20\d\d\b", re.IGNORECASE)
 MIN_CORES_PER_PROCESSOR = 8  # LIC-03

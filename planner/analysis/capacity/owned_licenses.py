@@ -22,9 +22,9 @@ from planner.core.grouping import common
 from planner.core.ownership import added_processors, can_be_today, with_ownership
 from planner.core.paths import with_value
 from planner.core.plan import VERSIONS, Plan, at_least
-from planner.schema import Node, OwnedLicenses, Vm
-from planner.schema.fields import Edition
-from planner.schema.licenses import LicensedEdition, LicensedVersion
+from planner.engine.schema import Node, OwnedLicenses, Vm
+from planner.engine.schema.fields import Edition
+from planner.engine.schema.licenses import LicensedEdition, LicensedVersion
 
 
 class Shortfall(NamedTuple):

@@ -12,7 +12,7 @@ from planner.core.caching import once_per_plan
 from planner.core.host_devices import has_assigned_device
 from planner.core.plan import Plan, at_least
 from planner.core.vms import stored_vms
-from planner.schema import Vm
+from planner.engine.schema import Vm
 
 StopAction = Literal["ShutDown", "TurnOff"]
 

@@ -6,7 +6,7 @@ from planner.analysis.capacity.array_space import array_spaces, volumes_by_array
 from planner.analysis.capacity.volume_space import unplaced_spaces, volume_spaces
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.schema import StorageArray
+from planner.engine.schema import StorageArray
 
 
 def needed_volume_sizes(plan: Plan, *, with_growth: bool = True) -> dict[str, int]:

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from itertools import zip_longest
 
 from planner.core.grouping import by_key
-from planner.schema import ArrayPort, Hba, Nic, Node, StorageArray
+from planner.engine.schema import ArrayPort, Hba, Nic, Node, StorageArray
 
 SharedPart = tuple[str | None, ...]  # an array, controller or card that a node's cables use
 

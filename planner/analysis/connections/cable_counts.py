@@ -14,7 +14,7 @@ from planner.core.caching import once_per_plan
 from planner.core.link_speeds import link_gbps
 from planner.core.paths import part_at
 from planner.core.plan import Plan
-from planner.schema import Hba, Nic, Node, StorageArray, Switch
+from planner.engine.schema import Hba, Nic, Node, StorageArray, Switch
 
 Purpose = Literal[
     "node",  # from a node to a switch

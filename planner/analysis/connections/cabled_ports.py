@@ -11,7 +11,7 @@ from planner.core.host_ports import is_direct, physical_port, ports
 from planner.core.hosted_arrays import is_hosted
 from planner.core.paths import Position, path
 from planner.core.plan import Plan
-from planner.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
+from planner.engine.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 
 Use = tuple[str, str]  # a cable's purpose, such as ("network", its name)
 BMC = "BMC"  # the port name used for a BMC

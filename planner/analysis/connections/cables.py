@@ -11,7 +11,7 @@ from planner.analysis.disjoint_sets import DisjointSets
 from planner.core.grouping import by_key
 from planner.core.labels import choices
 from planner.core.plan import Plan
-from planner.schema import Cable, CableColour, Node, StorageArray, Switch
+from planner.engine.schema import Cable, CableColour, Node, StorageArray, Switch
 
 CLIENT_NETWORK = "Client network"  # the other end of an uplink
 

@@ -13,7 +13,7 @@ from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
 from planner.core.paths import path
 from planner.core.plan import Plan
-from planner.schema import Hba, Nic, Node, StorageArray
+from planner.engine.schema import Hba, Nic, Node, StorageArray
 
 
 @once_per_plan

@@ -1,7 +1,7 @@
 """Determines the networks over which the nodes reach an SMB file server."""
 
 from planner.core.plan import Plan
-from planner.schema import Network, StorageArray
+from planner.engine.schema import Network, StorageArray
 
 
 def port_networks(plan: Plan, array: StorageArray) -> list[Network]:

@@ -13,7 +13,7 @@ from planner.core.grouping import by_key
 from planner.core.name_ranges import natural_sorted
 from planner.core.paths import part_at, replace_at
 from planner.core.plan import Plan
-from planner.schema import Node, Switch
+from planner.engine.schema import Node, Switch
 
 PORT_NUMBER = re.compile(r"(?P<prefix>.*?)(?P<number>\d{1,9})")
 

@@ -19,7 +19,7 @@ from planner.core.ownership import with_ownership
 from planner.core.paths import part_at
 from planner.core.plan import Plan
 from planner.core.rooms import room_routes
-from planner.schema import Hba, Nic, Node, StorageArray
+from planner.engine.schema import Hba, Nic, Node, StorageArray
 
 BMC_GBPS = 1
 ETHERNET_GBPS = (1, 10, 25, 40, 50, 100, 200)

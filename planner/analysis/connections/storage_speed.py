@@ -4,7 +4,7 @@ from planner.analysis.connections.storage_paths import storage_hbas
 from planner.core.guessed_hardware import has_guessed_speeds
 from planner.core.link_speeds import link_gbps
 from planner.core.plan import Plan
-from planner.schema import Hba, Nic
+from planner.engine.schema import Hba, Nic
 
 SLOW_GBPS = 1
 PURPOSES = {"iscsi": "iscsi", "smb": "smb", "storage_spaces_direct": "smb"}  # by storage type

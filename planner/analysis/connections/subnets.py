@@ -5,7 +5,7 @@ from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_add
 
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.schema import Network
+from planner.engine.schema import Network
 
 Subnet = IPv4Network | IPv6Network
 Address = IPv4Address | IPv6Address

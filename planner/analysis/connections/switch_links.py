@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.schema import Switch
+from planner.engine.schema import Switch
 
 
 @dataclass(frozen=True, slots=True)

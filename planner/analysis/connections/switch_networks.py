@@ -12,7 +12,7 @@ from planner.core.caching import once_per_plan
 from planner.core.host_ports import vm_switches
 from planner.core.plan import Plan
 from planner.core.traffic_classes import ROCE
-from planner.schema import Network, Nic, VirtualSwitch
+from planner.engine.schema import Network, Nic, VirtualSwitch
 
 Names = frozenset[str]  # of switches, as they are spelled in the plan
 STANDARD_MTU = 1500  # bytes

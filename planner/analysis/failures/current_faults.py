@@ -10,7 +10,7 @@ from planner.core.health import current_faults, fault_heading, faults_preventing
 from planner.core.paths import names_in
 from planner.core.plan import Plan
 from planner.core.unread_nodes import unread_nodes
-from planner.schema import Observation
+from planner.engine.schema import Observation
 
 NODE_LOST = ("node_down", "storage_disconnected")
 PORT_KINDS = {"nics": "nic", "hbas": "hba"}

@@ -18,7 +18,7 @@ from planner.core.caching import once_per_plan
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.core.unread_nodes import nodes_with_unknown_drives
-from planner.schema import Volume
+from planner.engine.schema import Volume
 
 
 @once_per_plan

@@ -34,7 +34,7 @@ from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
 from planner.core.rooms import internet_site, site_noun
 from planner.core.standby import standby_ports
-from planner.schema import StorageArray
+from planner.engine.schema import StorageArray
 
 Owner = Literal["network", "storage", "facilities", "client"]
 OWN_HARDWARE = "The client's own hardware has the sizes, cards and switches that the plan assumes"

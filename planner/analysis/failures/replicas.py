@@ -2,7 +2,7 @@
 
 from planner.analysis.connections.storage_paths import paths
 from planner.core.plan import Plan
-from planner.schema import Node, StorageArray
+from planner.engine.schema import Node, StorageArray
 
 SYNCHRONOUS_MS = 5  # Storage Replica needs a shorter round trip to replicate synchronously (HB-10)
 

@@ -7,7 +7,7 @@ from planner.core.assumptions import is_assumed
 from planner.core.formatting import and_list, gbps, ms
 from planner.core.plan import Plan
 from planner.core.rooms import internet_site, mirror_array, primary_arrays, room_routes, site_noun
-from planner.schema import SiteLink
+from planner.engine.schema import SiteLink
 
 
 def spans_sites(plan: Plan) -> bool:

@@ -18,7 +18,7 @@ from planner.analysis.fault_domains import (
 from planner.analysis.resiliency import FOR_TWO_SERVERS, RACK_LEVEL, RESILIENCY_WORDS
 from planner.core.formatting import pluralize
 from planner.core.hosted_arrays import hosted_arrays
-from planner.schema import StorageArray, Volume
+from planner.engine.schema import StorageArray, Volume
 
 
 def explain_pool_volumes(impact: Impact) -> Iterator[str]:

@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from planner.core.plan import Plan
-from planner.schema import Hba, Nic, Node
+from planner.engine.schema import Hba, Nic, Node
 
 STORAGE = frozenset({"iscsi", "smb"})
 TO_CLIENTS = frozenset({"management", "vm"})

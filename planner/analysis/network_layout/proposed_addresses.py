@@ -32,7 +32,7 @@ from planner.core.grouping import common
 from planner.core.paths import Names, Position, map_parts, part_at, replace_at
 from planner.core.plan import Plan
 from planner.core.standby import dormant_ports, with_expected_standby
-from planner.schema import Hba, Interface
+from planner.engine.schema import Hba, Interface
 
 # The patterns of the endpoints, which each have a ``network`` and an ``address``
 ENDPOINT_PATTERNS = ("nodes/*/interfaces/*", "storage/arrays/*/ports/*", "cluster/addresses/*")

@@ -15,7 +15,7 @@ from planner.analysis.placement.model import (
 )
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
-from planner.schema import Node, Vm
+from planner.engine.schema import Node, Vm
 
 
 def in_placement_order(plan: Plan) -> Plan:

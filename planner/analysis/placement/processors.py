@@ -18,7 +18,7 @@ from planner.core.known_hardware.processors import (
 )
 from planner.core.paths import path
 from planner.core.plan import Plan
-from planner.schema import Node, Processor
+from planner.engine.schema import Node, Processor
 
 MismatchKind = Literal["vendor", "generation"]
 

@@ -15,7 +15,7 @@ from planner.core.caching import once_per_plan
 from planner.core.formatting import format_rounded, pluralize
 from planner.core.paths import path
 from planner.core.plan import Plan
-from planner.schema.vms import Growth, Vm
+from planner.engine.schema.vms import Growth, Vm
 
 
 @dataclass(frozen=True, slots=True)

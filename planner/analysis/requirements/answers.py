@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from planner.analysis.failures import FailureResult
 from planner.core.formatting import date
-from planner.schema import Requirement
+from planner.engine.schema import Requirement
 
 
 @dataclass(frozen=True, slots=True)

@@ -20,7 +20,7 @@ from planner.analysis.requirements.resilience import (
 from planner.core.formatting import join_names
 from planner.core.guessed_hardware import guessed_hardware
 from planner.core.plan import Plan
-from planner.schema import Requirement
+from planner.engine.schema import Requirement
 
 
 def answer_requirement(plan: Plan, requirement: Requirement, support: Answer) -> Answer:

@@ -13,7 +13,7 @@ from planner.core.paths import names_in, path
 from planner.core.plan import Plan
 from planner.core.subject_labels import field_at, subject_label
 from planner.core.vms import virtual_nics
-from planner.schema import Node, StorageArray, Switch
+from planner.engine.schema import Node, StorageArray, Switch
 
 
 def basic_gaps(plan: Plan) -> tuple[PlanField, ...]:

@@ -8,7 +8,7 @@ from planner.core.formatting import and_list, gbps, join_names, pluralize
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_topics, has_guessed_layout
 from planner.core.plan import Plan
-from planner.schema import Nic, Node
+from planner.engine.schema import Nic, Node
 
 
 def switches(situation: Situation) -> str:

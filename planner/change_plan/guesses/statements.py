@@ -36,8 +36,8 @@ from planner.core.labels import version_name
 from planner.core.plan import Plan
 from planner.core.rooms import site_noun
 from planner.core.vms import disks_by_volume, total_load
+from planner.engine.schema import StorageArray
 from planner.rules.fixes.edits import faulty_subjects
-from planner.schema import StorageArray
 from planner.sizing.pool import NESTED
 
 

@@ -20,7 +20,7 @@ from planner.change_plan.vm_versions import (
 )
 from planner.core.paths import names_in
 from planner.core.plan import Plan, at_least
-from planner.schema import Vm
+from planner.engine.schema import Vm
 from planner.vm_moves.choices import rollback_days
 
 SETTING = (Difference(COMPATIBILITY_MODE, tuple(names_in(COMPATIBILITY_MODE)), False, True),)

@@ -17,7 +17,7 @@ from planner.core.formatting import join_names
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
 from planner.core.renaming import without_broken_references
-from planner.schema import Witness
+from planner.engine.schema import Witness
 from planner.vm_moves.choices import choices_of, rollback_days
 
 MAX_NAMES = 4

@@ -14,7 +14,7 @@ from planner.diagrams.cluster.model import Server, Vm
 from planner.diagrams.cluster.old_hosts import host_server, placement_key
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.panels import Panel, draw_panels
-from planner.schema import OldHost
+from planner.engine.schema import OldHost
 
 
 def sides_drawing(plan: Plan, task: Task, *, narrow: bool = False) -> Drawing:

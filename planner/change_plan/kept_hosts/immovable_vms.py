@@ -8,7 +8,7 @@ from planner.change_plan.new_cluster.host_moves import host_moves
 from planner.change_plan.new_cluster.old_hosts import hosts_of
 from planner.core.host_devices import has_assigned_device, is_tied
 from planner.core.plan import Plan
-from planner.schema import Vm
+from planner.engine.schema import Vm
 
 MAX_NAMES = 4
 # The issues that no wave can work around, each with its cause and remedy

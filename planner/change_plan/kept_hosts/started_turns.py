@@ -7,7 +7,7 @@ from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.core.kept_hosts import other_nodes
 from planner.core.plan import Plan
-from planner.schema import StartedTurn
+from planner.engine.schema import StartedTurn
 
 
 def turns_reached(plan: Plan, task_keys: Collection[str]) -> tuple[StartedTurn, ...]:

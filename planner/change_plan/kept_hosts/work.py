@@ -7,7 +7,7 @@ from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.work import AddNode, ChangeSettings, Validate, Work
 from planner.core.formatting import pluralize
 from planner.core.plan import Plan
-from planner.schema import Node, OldHost
+from planner.engine.schema import Node, OldHost
 
 
 @dataclass(frozen=True, slots=True)

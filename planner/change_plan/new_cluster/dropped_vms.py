@@ -8,7 +8,7 @@ from planner.core.baseline import existing_device
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
 from planner.core.vm_origins import is_recorded_as_new
-from planner.schema import Vm
+from planner.engine.schema import Vm
 
 MAX_PAIRS = 5  # More rows than this share one question.
 

@@ -19,7 +19,7 @@ from planner.core.formatting import and_list, gib
 from planner.core.grouping import by_key
 from planner.core.guessed_hardware import guessed_volumes
 from planner.core.plan import Plan
-from planner.schema import FixedWave
+from planner.engine.schema import FixedWave
 
 
 def handovers(

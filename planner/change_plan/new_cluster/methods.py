@@ -19,7 +19,7 @@ from planner.core.known_hardware.processors import generation_of, vendor_of
 from planner.core.paths import path
 from planner.core.plan import Plan
 from planner.core.vms import has_shared_disk
-from planner.schema import Node, OldHost, Vm
+from planner.engine.schema import Node, OldHost, Vm
 
 
 def cause_for_all(old: Plan | None, new: Plan) -> StopCause | None:

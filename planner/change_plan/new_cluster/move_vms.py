@@ -14,7 +14,7 @@ from planner.change_plan.new_cluster.wave_timing import (
 )
 from planner.change_plan.work import VolumeChange, Work
 from planner.core.formatting import and_list, join_names
-from planner.schema.migration import Method
+from planner.engine.schema.migration import Method
 from planner.vm_moves.methods import METHODS
 
 

@@ -19,8 +19,8 @@ from planner.core.assumptions import is_assumed
 from planner.core.guest_os import parse_guest_os
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
-from planner.schema import Vm, Volume
-from planner.schema.migration import Criticality
+from planner.engine.schema import Vm, Volume
+from planner.engine.schema.migration import Criticality
 
 CRITICALITIES: dict[str | None, Criticality] = {
     "no_auto_start": "low",

@@ -12,7 +12,7 @@ from planner.change_plan.work import BuildCluster
 from planner.core.caching import once_per_plan
 from planner.core.plan import Plan
 from planner.core.rename_detection import apply_renames
-from planner.schema import Switch, Vm, Volume
+from planner.engine.schema import Switch, Vm, Volume
 
 OWN_LISTS = (("storage", "volumes"), ("virtual_switches",))
 

@@ -18,7 +18,7 @@ from planner.core.formatting import join_names
 from planner.core.kept_hosts import kept_hosts
 from planner.core.name_ranges import natural_sorted
 from planner.core.plan import Plan
-from planner.schema import FixedWave
+from planner.engine.schema import FixedWave
 
 RELOAD = "Reload the page, and choose again."
 

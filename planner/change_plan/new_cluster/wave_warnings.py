@@ -12,7 +12,7 @@ from planner.change_plan.timetable import USABLE_SHARE
 from planner.change_plan.work import PrepareMigration
 from planner.core.formatting import join_names, pluralize
 from planner.core.plan import Plan
-from planner.schema import OwnWork
+from planner.engine.schema import OwnWork
 from planner.vm_moves.choices import choices_of, chosen_method
 from planner.vm_moves.methods import METHODS, SHORTER_CUTOVER
 

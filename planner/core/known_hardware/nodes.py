@@ -18,8 +18,8 @@ from planner.core.known_hardware.processors import (
 )
 from planner.core.known_hardware.servers import find_server
 from planner.core.known_hardware.tables import Generation, KnownServer, Vendor
-from planner.schema import Node
-from planner.schema.fields import Version
+from planner.engine.schema import Node
+from planner.engine.schema.fields import Version
 
 FIRST_YEAR_ON_SALE = 2021  # Earlier processor generations are rarely sold new.
 LAST_OLD_YEAR = 2016

@@ -6,7 +6,7 @@ from planner.core.known_hardware import tables
 from planner.core.known_hardware.nodes import server_of
 from planner.core.known_hardware.processors import generation_of
 from planner.core.known_hardware.tables import Generation, KnownServer
-from planner.schema import Node
+from planner.engine.schema import Node
 
 # Few recent models have a firmware dump, but their names give the generation of their launch.
 LAUNCH_GENERATIONS = (

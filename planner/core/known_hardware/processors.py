@@ -6,7 +6,7 @@ from functools import cache, lru_cache
 
 from planner.core.known_hardware import tables, unknown_models
 from planner.core.known_hardware.tables import CACHED_NAMES, Generation, KnownProcessor, Vendor
-from planner.schema import Processor
+from planner.engine.schema import Processor
 
 TRADEMARK = re.compile(r"\((?:r|tm)\)|[®™]")
 SEPARATORS = re.compile(r"[\s_\u2010-\u2015-]+")

@@ -21,8 +21,8 @@ from planner.designer.questions.question import AnswersError
 from planner.designer.stages.addresses import is_host
 from planner.designer.stages.networks import lan_of
 from planner.designer.wiring import VM_NETWORK, is_named_after_vlan, with_networks
-from planner.schema import Network
-from planner.schema.fields import normalize_address, normalize_subnet
+from planner.engine.schema import Network
+from planner.engine.schema.fields import normalize_address, normalize_subnet
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -25,7 +25,7 @@ from planner.designer.questions.question import AnswersError
 from planner.designer.stages.controllers import STANDBY
 from planner.designer.stages.storage import FIRST_VERSION, POOL, storage_types
 from planner.designer.unlike_cards import fits_card_tables
-from planner.schema.fields import normalize_address, normalize_subnet
+from planner.engine.schema.fields import normalize_address, normalize_subnet
 from planner.sizing.node_count import max_cluster_nodes
 from planner.sizing.vms import is_sized
 

@@ -13,8 +13,8 @@ from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.certification import Lookup
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.vms import vm_row
-from planner.schema import Certification, Vm
-from planner.schema.fields import Version, normalize_date, normalize_line
+from planner.engine.schema import Certification, Vm
+from planner.engine.schema.fields import Version, normalize_date, normalize_line
 
 NUMBER = r"\d+(?:[.,]\d+)*"
 VM_ROW = re.compile(  # "Web: 30 x 2/8/80"

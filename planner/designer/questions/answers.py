@@ -65,8 +65,8 @@ from planner.designer.stages.rooms import ROUND_TRIP, ROUTE_SPEED
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.designer.stages.vms import example_vms
 from planner.designer.teaming import TEAMINGS, teaming_of
-from planner.schema import CapacityPolicy, OldHost, OwnedLicenses, Software, Vm
-from planner.schema.fields import Environment, Installation, Scenario, Version
+from planner.engine.schema import CapacityPolicy, OldHost, OwnedLicenses, Software, Vm
+from planner.engine.schema.fields import Environment, Installation, Scenario, Version
 from planner.sizing.node_size import VCPUS_PER_CORE, usual_node_count
 from planner.sizing.pool import Resiliency
 

@@ -22,7 +22,7 @@ from planner.core.vms import vm_by_name
 from planner.designer.questions.answer_texts import split_parts
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.vms import vm_row
-from planner.schema.purchases import MAX_PLACE_LENGTH
+from planner.engine.schema.purchases import MAX_PLACE_LENGTH
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

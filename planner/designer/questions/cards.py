@@ -27,8 +27,8 @@ from planner.designer.assumptions import assume_changes, assume_values, with_ent
 from planner.designer.nic_cards import Rdma, card_model, nic_kind, usual_nics
 from planner.designer.questions.certification import with_model
 from planner.designer.unlike_cards import min_port_count, unlike_nodes
+from planner.engine.schema import Nic, Node
 from planner.rules.checks.network.bandwidth import FAST_GBPS
-from planner.schema import Nic, Node
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

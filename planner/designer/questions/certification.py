@@ -10,8 +10,8 @@ from planner.core.model_changes import is_other_model
 from planner.core.paths import map_parts, parts_at
 from planner.core.plan import Plan
 from planner.designer.questions.question import AnswersError
-from planner.schema import Certification, Hba, Nic, Node, StorageArray
-from planner.schema.fields import same_name
+from planner.engine.schema import Certification, Hba, Nic, Node, StorageArray
+from planner.engine.schema.fields import same_name
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -12,7 +12,7 @@ from planner.designer.questions.cards import NodeCards
 from planner.designer.questions.old_hosts import completed_by
 from planner.designer.questions.server_texts import ServerEntry
 from planner.designer.questions.servers import Server
-from planner.schema import OldHost
+from planner.engine.schema import OldHost
 from planner.sizing.node_size import FIRST_NODE
 
 

@@ -14,7 +14,7 @@ from planner.core.plan import Plan
 from planner.designer.assumptions import assume_values, with_entered
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.storage import BLOCK_STORAGE
-from planner.schema import StorageArray
+from planner.engine.schema import StorageArray
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -16,7 +16,7 @@ from planner.designer.assumptions import with_entered
 from planner.designer.questions.answer_texts import amount
 from planner.designer.questions.question import Turn, question
 from planner.designer.stages.switches import storage_switches, with_twins
-from planner.schema import Switch
+from planner.engine.schema import Switch
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -7,7 +7,7 @@ from typing import Any
 from planner.core.labels import choices
 from planner.core.quantities import LICENSED_CORES, Quantity
 from planner.designer.questions.question import AnswersError
-from planner.schema import OwnedLicenses
+from planner.engine.schema import OwnedLicenses
 
 KEYS = tuple(field.name for field in fields(OwnedLicenses))
 

@@ -22,8 +22,8 @@ from planner.designer.questions.network_texts import parse_cards
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.server_texts import parse_server
 from planner.designer.questions.servers import Server, with_nodes
-from planner.schema import MigrationChoices, Node, OldHost, Processor
-from planner.schema.migration import BootDevice
+from planner.engine.schema import MigrationChoices, Node, OldHost, Processor
+from planner.engine.schema.migration import BootDevice
 from planner.sizing.node_count import max_cluster_nodes
 from planner.sizing.node_size import usual_node_count
 

@@ -12,7 +12,7 @@ from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, with_entered
 from planner.designer.stages.capacity import resiliency_values
 from planner.designer.stages.storage import POOL, shared_volumes
-from planner.schema import Drive, Volume
+from planner.engine.schema import Drive, Volume
 from planner.sizing.pool import NVME
 
 if TYPE_CHECKING:

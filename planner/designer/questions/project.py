@@ -19,7 +19,7 @@ from planner.core.vms import vm_by_name
 from planner.designer.assumptions import assume
 from planner.designer.questions.backup import with_backup
 from planner.designer.running_cluster import without_client_hardware
-from planner.schema import Vm
+from planner.engine.schema import Vm
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -30,7 +30,7 @@ from planner.designer.second_room import (
     with_twin_switches,
     without_mirror,
 )
-from planner.schema import Node, Site
+from planner.engine.schema import Node, Site
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -28,7 +28,7 @@ from planner.designer.node_copies import (
 from planner.designer.questions.certification import with_model
 from planner.designer.questions.question import AnswersError
 from planner.designer.reasons import USUAL_NODE_COUNT
-from planner.schema import Node
+from planner.engine.schema import Node
 from planner.sizing.node_count import in_sites
 from planner.sizing.node_size import FIRST_NODE
 

@@ -32,7 +32,7 @@ from planner.designer.stages.controllers import (
 )
 from planner.designer.stages.storage import BLOCK_STORAGE, IN_FABRIC, SIDES, new_hba
 from planner.designer.wiring import without_idle_storage_networks
-from planner.schema import Hba, Nic, StorageArray, Witness
+from planner.engine.schema import Hba, Nic, StorageArray, Witness
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -12,7 +12,7 @@ from planner.core.software import may_sell_software
 from planner.core.vms import vm_by_name
 from planner.designer.questions.license_texts import read_choice, read_count, refuse_unknown_keys
 from planner.designer.questions.question import AnswersError
-from planner.schema import Software
+from planner.engine.schema import Software
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -23,7 +23,7 @@ from planner.designer.stages.nodes import POWER_FEEDS
 from planner.designer.stages.storage import POOL, SIDES, has_direct_hbas
 from planner.designer.stages.switches import PAIR, storage_switches, switch_names, with_twins
 from planner.designer.wiring import UNPLUGGED
-from planner.schema import Switch
+from planner.engine.schema import Switch
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

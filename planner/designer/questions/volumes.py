@@ -21,7 +21,7 @@ from planner.designer.assumptions import assume_changes, with_entered
 from planner.designer.edit import Edit
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.storage import shared_volumes, volume_format
-from planner.schema import Volume
+from planner.engine.schema import Volume
 from planner.sizing.vm_volumes import stored_gib
 
 if TYPE_CHECKING:

@@ -17,7 +17,7 @@ from planner.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, WIRING
 from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stage import stage
 from planner.designer.stages.storage import ARRAY_MODEL, SIDES, has_direct_hbas
-from planner.schema import ArrayPort, StorageArray
+from planner.engine.schema import ArrayPort, StorageArray
 
 MAX_SAS_PORTS = 4  # per controller, one for each node (STO-SAS-02)
 

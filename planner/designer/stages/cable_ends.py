@@ -21,7 +21,7 @@ from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stage import stage
 from planner.designer.stages.kept_array import keeps_storage_type
 from planner.designer.wiring import has_cable
-from planner.schema import Hba, Nic, StorageArray
+from planner.engine.schema import Hba, Nic, StorageArray
 
 
 @stage(

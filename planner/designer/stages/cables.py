@@ -24,7 +24,7 @@ from planner.designer.stages import array_ports, cable_ends, kept_array
 from planner.designer.stages.storage import ARRAY_MODEL, IN_FABRIC, array_at, has_new_type
 from planner.designer.stages.switches import storage_switches, switch_names, with_twins
 from planner.designer.wiring import duties, has_cable, unplug
-from planner.schema import ArrayPort, Hba, Nic, Node, StorageArray
+from planner.engine.schema import ArrayPort, Hba, Nic, Node, StorageArray
 
 
 def _needs_switch(names: Names, port: Nic | Hba | ArrayPort, plan: Plan, edit: Edit) -> bool:

@@ -15,7 +15,7 @@ from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.stage import stage
 from planner.designer.stages.storage import ARRAY_MODEL, SIDES
-from planner.schema import ArrayPort, StorageArray
+from planner.engine.schema import ArrayPort, StorageArray
 
 STANDBY = "storage/arrays/*/standby_controller"
 

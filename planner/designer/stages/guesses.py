@@ -14,7 +14,7 @@ from planner.designer.stage import stage
 from planner.designer.stages.capacity import DRIVES, STORAGE_SIZES, USABLE, arrays_fit, pool_fits
 from planner.designer.stages.nodes import WORKLOAD
 from planner.designer.stages.servers import CORES, MEMORY, SIZES, memory_fits, vcpus_fit
-from planner.schema import StorageArray
+from planner.engine.schema import StorageArray
 
 FITS_BY_SIZE = {
     CORES: vcpus_fit,

@@ -14,8 +14,8 @@ from planner.designer.edit import Edit
 from planner.designer.matching_cards import with_matching_cards
 from planner.designer.stage import stage
 from planner.designer.teaming import TEAMINGS
+from planner.engine.schema.fields import Version
 from planner.rules.checks.nodes.platform import CLUSTER_EDITIONS
-from planner.schema.fields import Version
 
 
 class Renewal(NamedTuple):

@@ -13,7 +13,7 @@ from planner.designer.edit import Edit
 from planner.designer.port_patterns import ARRAY_PORTS, HBAS
 from planner.designer.stage import stage
 from planner.designer.stages.array_ports import MAX_SAS_PORTS
-from planner.schema import ArrayPort, Hba, Node
+from planner.engine.schema import ArrayPort, Hba, Node
 
 
 def keeps_storage_type(plan: Plan) -> bool:

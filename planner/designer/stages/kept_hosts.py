@@ -10,7 +10,7 @@ from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.stage import stage
-from planner.schema import Node
+from planner.engine.schema import Node
 
 
 @stage(reads=["migration", "nodes/*/processor/model", "nodes/*/processor/vendor"])

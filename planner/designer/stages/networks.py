@@ -25,7 +25,7 @@ from planner.designer.assumptions import has_example_lan
 from planner.designer.edit import WHOLE_PLAN, Edit, Values
 from planner.designer.stage import stage
 from planner.designer.wiring import has_entered_addresses, private_role
-from planner.schema import Network
+from planner.engine.schema import Network
 
 DOMAIN = "corp.example.com"
 SUBNET = "10.0.0.0/24"

@@ -42,7 +42,7 @@ from planner.designer.wiring import (
     with_traffic_settings,
     without_stale_cables,
 )
-from planner.schema import Node
+from planner.engine.schema import Node
 
 LAYOUT_INPUTS = (
     "windows_server",

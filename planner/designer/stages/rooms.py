@@ -11,8 +11,8 @@ from planner.designer.edit import Edit
 from planner.designer.port_patterns import HBAS, NICS
 from planner.designer.second_room import local_switches
 from planner.designer.stage import stage
+from planner.engine.schema import Site
 from planner.rules.checks.quorum.sites import CAMPUS_MS
-from planner.schema import Site
 
 ROUTE_SPEED = "site_links/*/bandwidth_mbps"
 ROUND_TRIP = "site_links/*/round_trip_ms"

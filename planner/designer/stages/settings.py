@@ -16,8 +16,8 @@ from planner.designer.stages.storage import (
     POOL,
     has_new_type,
 )
+from planner.engine.schema import Node
 from planner.rules.fixes.migration import fitting_performance_option
-from planner.schema import Node
 
 FIRST_CLUSTER = "HV-CL01"
 HOST_SETTINGS = {

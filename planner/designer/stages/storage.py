@@ -15,8 +15,8 @@ from planner.designer.edit import WHOLE_PLAN, Edit, Values
 from planner.designer.second_room import with_mirror, with_twin_switches
 from planner.designer.stage import stage
 from planner.designer.stages.nodes import POWER_FEEDS
-from planner.schema import ArrayPort, Hba, Node, StorageArray, Switch, Volume
-from planner.schema.fields import Version
+from planner.engine.schema import ArrayPort, Hba, Node, StorageArray, Switch, Volume
+from planner.engine.schema.fields import Version
 from planner.sizing.pool import NVME
 
 POOL = "storage_spaces_direct"

@@ -7,7 +7,7 @@ from planner.core.paths import Names, map_parts
 from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.stage import stage
-from planner.schema import Drive, Hba
+from planner.engine.schema import Drive, Hba
 from planner.vm_moves.choices import source_platform
 
 

@@ -13,7 +13,7 @@ from planner.designer.second_room import LINK_CABLES, twin_links
 from planner.designer.stage import stage
 from planner.designer.stages.nodes import POWER_FEEDS
 from planner.designer.wiring import unplug
-from planner.schema import Switch
+from planner.engine.schema import Switch
 
 LARGEST_MTU = 9000
 PAIR = 2

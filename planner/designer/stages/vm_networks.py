@@ -11,7 +11,7 @@ from planner.designer.stage import stage
 from planner.designer.stages.networks import lan_of
 from planner.designer.stages.vms import completes_vms
 from planner.designer.wiring import VM_NETWORK, is_named_after_vlan, private_role, with_networks
-from planner.schema import Network, VmNic
+from planner.engine.schema import Network, VmNic
 
 
 @stage(reads=["vms/*/nics/*/vlan", "networks/*/vlan"])

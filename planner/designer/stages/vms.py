@@ -12,8 +12,8 @@ from planner.core.renaming import without_broken_references
 from planner.designer.edit import Edit, Values
 from planner.designer.running_cluster import is_recorded
 from planner.designer.stage import stage
+from planner.engine.schema import Vm, VmDisk, VmNic
 from planner.rules.checks.vms.vms import is_too_old_for_generation_2
-from planner.schema import Vm, VmDisk, VmNic
 
 
 def vm_row(*, name: str = "", count: int, vcpus: int, memory_gib: float, disk_gib: float) -> Vm:

@@ -27,7 +27,7 @@ from planner.designer.stages.storage import (
     volume_format,
 )
 from planner.designer.stages.vms import completes_vms, placeholders
-from planner.schema import Vm, Volume
+from planner.engine.schema import Vm, Volume
 from planner.sizing.vm_volumes import SIMILAR_LOAD, place_vms, stored_gib, volume_loads
 from planner.sizing.volumes import volume_count, volume_size_factor
 

@@ -20,9 +20,9 @@ from planner.designer.stages.storage import (
     has_new_type,
     has_simple_storage,
 )
+from planner.engine.schema import Volume, Witness
 from planner.rules.fixes.quorum import propose_witness, with_disk_witness
 from planner.rules.fixes.storage import volume_for_validation
-from planner.schema import Volume, Witness
 
 WITNESS_SERVER = "FS01"  # outside both rooms, if the version has no cloud witness
 

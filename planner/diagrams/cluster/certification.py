@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 from planner.core.plan import Plan
 from planner.diagrams.cluster.model import Mark
-from planner.schema import Certification
+from planner.engine.schema import Certification
 
 BEST_FIRST: tuple[Mark, ...] = ("certified", "unknown", "not-certified")
 

@@ -5,7 +5,7 @@ from planner.core.baseline import Device, existing_device
 from planner.core.plan import Plan
 from planner.diagrams.cluster.model import Change
 from planner.diagrams.cluster.options import DrawingOptions
-from planner.schema import Node
+from planner.engine.schema import Node
 
 
 def is_new(plan: Plan, device: Device, options: DrawingOptions) -> bool:

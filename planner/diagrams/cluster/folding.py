@@ -3,7 +3,7 @@
 from collections.abc import Callable, Hashable, Sequence
 
 from planner.core.grouping import by_key
-from planner.schema import Node
+from planner.engine.schema import Node
 
 Stack = tuple[Node, ...]
 Traits = tuple[Hashable, ...]  # what sets a node apart, most important first

@@ -18,7 +18,7 @@ from planner.diagrams.cluster.model import Cluster, Server, Site, Vm
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.widths import format_of
 from planner.diagrams.text import clean_text
-from planner.schema import OldHost, VmSource
+from planner.engine.schema import OldHost, VmSource
 
 ALL_HOSTS = OldHost(name="All hosts")
 EXAMPLE = KeyEntry("d-vm is-running", "VMs whose host is not known are placed as an example")

@@ -14,7 +14,7 @@ from planner.core.paths import path
 from planner.core.plan import Plan
 from planner.diagrams.cluster.model import CLIENT_NETWORK, Cable, Port, Role
 from planner.diagrams.failure_overlay import FailureOverlay
-from planner.schema import ArrayPort, Hba, Nic, Node, StorageArray, Switch
+from planner.engine.schema import ArrayPort, Hba, Nic, Node, StorageArray, Switch
 
 STORAGE_TRAFFIC = frozenset({"iscsi", "smb", "fibre_channel", "fcoe", "sas"})
 CLUSTER_TRAFFIC = frozenset({"cluster", "live_migration"})

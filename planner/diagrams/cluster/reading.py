@@ -29,7 +29,7 @@ from planner.diagrams.cluster.servers import read_servers, site_count, vm_notice
 from planner.diagrams.cluster.stores import StorageReader
 from planner.diagrams.failure_overlay import FailureOverlay
 from planner.diagrams.text import SEPARATOR
-from planner.schema import Node, StorageArray, Switch
+from planner.engine.schema import Node, StorageArray, Switch
 
 
 def read_cluster(plan: Plan, options: DrawingOptions, columns: int) -> Cluster:

@@ -26,7 +26,7 @@ from planner.diagrams.cluster.model import Server, State, Vm, VmState
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import node_ports
 from planner.diagrams.failure_overlay import FailureOverlay
-from planner.schema import Node
+from planner.engine.schema import Node
 
 STATES: dict[str, State] = {"lost": "failed", "hit": "stopped", "": ""}
 

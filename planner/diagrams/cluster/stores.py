@@ -25,7 +25,7 @@ from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import array_port
 from planner.diagrams.cluster.servers import STATES, cache_drives, site_count
 from planner.diagrams.failure_overlay import FailureOverlay
-from planner.schema import StorageArray, Volume
+from planner.engine.schema import StorageArray, Volume
 
 WITNESS_ID = "quorum/witness"
 PROTOCOLS = {

@@ -30,7 +30,7 @@ from planner.documents.build_steps.plan_terms import (
     uses_storage_replica,
 )
 from planner.documents.content.steps import Caution, Instruction
-from planner.schema import Node, StorageArray, Switch
+from planner.engine.schema import Node, StorageArray, Switch
 
 TITLES = {
     "hba": "Cable failure",

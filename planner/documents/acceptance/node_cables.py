@@ -7,7 +7,7 @@ from planner.core.host_ports import is_direct
 from planner.core.hosted_arrays import physical_arrays
 from planner.core.paths import path
 from planner.core.plan import Plan
-from planner.schema import Network, Node
+from planner.engine.schema import Network, Node
 
 
 class NodeLink(NamedTuple):

@@ -16,8 +16,8 @@ from planner.documents.acceptance.storage import STORAGE
 from planner.documents.acceptance.test_cases import FAILURE_FACTS, choose_failover_tests
 from planner.documents.acceptance.vms import OPERATIONS, VMS
 from planner.documents.build_steps import steps
+from planner.engine.schema.fields import Version
 from planner.rules.facts import facts
-from planner.schema.fields import Version
 
 LETTER = "A"  # recorded progress tells tests from build steps by this prefix
 # The facts that a build step verifies, so that no test has to repeat it.

@@ -26,7 +26,7 @@ from planner.documents.build_steps.node_data import address_data, temporary_data
 from planner.documents.build_steps.plan_terms import interface_alias, is_2008r2
 from planner.documents.build_steps.psd1 import Data, omit_empty
 from planner.documents.build_steps.repetition import Variable
-from planner.schema import Network, Node
+from planner.engine.schema import Network, Node
 
 ETHERNET_HEADER = 14  # drivers include it in the frame size
 MAX_VARIABLE_LENGTH = 24

@@ -29,7 +29,7 @@ from planner.documents.build_steps.plan_terms import (
 )
 from planner.documents.build_steps.repetition import Variable, per_node
 from planner.documents.content.steps import Instruction
-from planner.schema import Nic, Node
+from planner.engine.schema import Nic, Node
 
 SET_ADDRESSES = "Set-IP-addresses.ps1"
 

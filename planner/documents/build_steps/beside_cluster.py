@@ -16,7 +16,7 @@ from planner.core.paths import Names, find_value, map_parts, values_at, with_val
 from planner.core.plan import Plan
 from planner.core.renaming import rename_all_references
 from planner.documents.build_steps.guesses import NETWORK_LABELS, guess
-from planner.schema import Hba, Nic, Volume
+from planner.engine.schema import Hba, Nic, Volume
 
 # The fields whose values two clusters cannot share.
 UNIQUE_FIELDS = (

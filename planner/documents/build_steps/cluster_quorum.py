@@ -21,7 +21,7 @@ from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage import share_commands
 from planner.documents.build_steps.storage_data import disk_data
 from planner.documents.content.steps import Caution, Instruction
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 
 MIN_VERSIONS: dict[str, Version] = {"cloud": "2016", "usb": "2019"}
 # The Set-ClusterQuorum parameter for each witness type, before 2012 R2 and from then on.

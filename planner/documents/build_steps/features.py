@@ -17,7 +17,7 @@ from planner.documents.build_steps.plan_terms import (
     uses_storage_replica,
 )
 from planner.documents.build_steps.repetition import Variable, per_node
-from planner.schema import Node
+from planner.engine.schema import Node
 
 COMPARE_NODES = "compare-nodes"
 SHOW_IQN_2008R2 = r"Get-WmiObject -Namespace 'root\WMI' -Class MSiSCSIInitiator_MethodClass"

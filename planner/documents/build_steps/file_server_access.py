@@ -12,7 +12,7 @@ from planner.documents.build_steps.plan_terms import (
     networks_text,
 )
 from planner.documents.build_steps.repetition import Variable, per_node
-from planner.schema import Node, StorageArray
+from planner.engine.schema import Node, StorageArray
 
 
 def file_server_steps(plan: Plan) -> Iterator[Step]:

@@ -13,7 +13,7 @@ from planner.documents.build_steps.model import Step, each_node, once
 from planner.documents.build_steps.name_lists import awaits_nodes, every_node
 from planner.documents.build_steps.plan_terms import hyper_v_manager, is_2008r2
 from planner.documents.build_steps.storage_data import shared_volumes
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 
 GPU_POOL = "GPUs"
 SEPARATE_MAC_RANGES = "The nodes' MAC address ranges do not overlap."

@@ -28,7 +28,7 @@ from planner.documents.build_steps.psd1 import Data
 from planner.documents.build_steps.repetition import Variable, per_item, per_node
 from planner.documents.content.steps import Instruction
 from planner.documents.shared_hardware import shared_ethernet_arrays
-from planner.schema import Node
+from planner.engine.schema import Node
 
 # The sessions of each node, in the format of the scripts' data file.
 SessionsByNode = dict[str, list[Entry]]

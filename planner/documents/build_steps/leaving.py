@@ -24,7 +24,7 @@ from planner.documents.build_steps.plan_terms import is_2008r2, uses_s2d
 from planner.documents.build_steps.storage_maintenance import START_MAINTENANCE, find_drives
 from planner.documents.build_steps.tpm_certificates import STORE_NAME
 from planner.documents.content.steps import Caution, Instruction
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 
 NODE = Code("$node")  # whichever node the engineer has chosen
 LOCKED_GUEST = (

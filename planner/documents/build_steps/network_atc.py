@@ -25,7 +25,7 @@ from planner.documents.build_steps.psd1 import Data, omit_empty
 from planner.documents.build_steps.rdma_steps import has_switched_roce
 from planner.documents.build_steps.switch_steps import create_switches
 from planner.documents.content.steps import Caution, Instruction
-from planner.schema import Host
+from planner.engine.schema import Host
 
 
 def intent_data(plan: Plan) -> list[dict[str, Data]]:

@@ -14,7 +14,7 @@ from planner.documents.build_steps.plan_terms import (
     jumbo_mtu,
 )
 from planner.documents.build_steps.repetition import per_node
-from planner.schema import Node
+from planner.engine.schema import Node
 
 # The size of the IP and ICMP headers of a ping, in bytes.
 IPV4_HEADERS = 28

@@ -9,7 +9,7 @@ from planner.core.plan import Plan
 from planner.core.typed_lists import list_items
 from planner.documents.build_steps.model import DESK, EVERY_NODE, Step
 from planner.documents.content.steps import Commands, instructions
-from planner.schema import Node, OwnStep, OwnWork, StepNote
+from planner.engine.schema import Node, OwnStep, OwnWork, StepNote
 
 DEFAULT_CHECK = "The step is complete."
 

@@ -10,7 +10,7 @@ from planner.change_plan.vm_versions import MIN_DYNAMIC_MODE_VERSION, has_dynami
 from planner.core.guest_os import parse_guest_os
 from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import block
-from planner.schema import Vm
+from planner.engine.schema import Vm
 
 NEW_GUESTS = "Windows 11, Windows Server 2025, RHEL 9 (or a rebuild), SLES 16 or a later version"
 IS_TOO_OLD = f"[version] $vm.Version -lt '{MIN_DYNAMIC_MODE_VERSION}'"

@@ -19,7 +19,7 @@ from planner.documents.build_steps.network_checks import check_rdma
 from planner.documents.build_steps.node_data import RDMA_TECHNOLOGIES, rdma_mappings, rdma_nics
 from planner.documents.build_steps.plan_terms import is_2008r2, uses_iwarp
 from planner.documents.build_steps.repetition import per_node
-from planner.schema import Node
+from planner.engine.schema import Node
 
 PRIORITIES = range(8)
 IWARP_RULE = "FPSSMBD-iWARP-In-TCP"  # built into Windows Firewall, but disabled by default

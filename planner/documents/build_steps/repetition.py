@@ -16,7 +16,7 @@ from typing import TypeVar
 
 from planner.documents.build_steps.command_line import Code, Value, argument, block, literal
 from planner.documents.content.steps import Commands
-from planner.schema import Node
+from planner.engine.schema import Node
 
 T = TypeVar("T")
 # Takes a name and a value. Returns a variable if the value differs by item, or else the value.

@@ -25,7 +25,7 @@ from planner.documents.build_steps.plan_terms import (
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage_data import disk_data, formatting_node
 from planner.documents.content.steps import Caution, Commands
-from planner.schema import Volume
+from planner.engine.schema import Volume
 
 NUMBER = Code("$number")
 DEFAULT_UNIT_BYTES = 4096

@@ -26,7 +26,7 @@ from planner.documents.build_steps.storage_data import (
     presenting_arrays,
 )
 from planner.documents.content.steps import Instruction
-from planner.schema import Node
+from planner.engine.schema import Node
 
 VENDOR_GUIDANCE = "If the array's vendor requires its own DSM or timers, follow its guide instead."
 FIND_HARDWARE_IDS = run(

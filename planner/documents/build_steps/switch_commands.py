@@ -24,7 +24,7 @@ from planner.documents.build_steps.plan_terms import (
     vlan_adapters,
 )
 from planner.documents.build_steps.psd1 import Data, omit_empty
-from planner.schema import NicTeam, Node
+from planner.engine.schema import NicTeam, Node
 
 
 def switch_commands(plan: Plan, node: Node) -> Iterator[str]:

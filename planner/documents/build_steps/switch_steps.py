@@ -31,7 +31,7 @@ from planner.documents.build_steps.switch_commands import (
     virtual_nics,
 )
 from planner.documents.content.steps import Caution, Instruction
-from planner.schema import Nic, NicTeam, Node, VirtualSwitch
+from planner.engine.schema import Nic, NicTeam, Node, VirtualSwitch
 
 AT_CONSOLE = Caution("This step interrupts the network. Work at the console or through the BMC.")
 KEEP_CONSOLE = Caution("This step interrupts the network. Keep the node's console open.")

@@ -43,7 +43,7 @@ from planner.documents.build_steps.storage_connections import (
 from planner.documents.build_steps.tpm_certificates import restore_certificates, share_certificates
 from planner.documents.build_steps.upgrade_preparation import prepare_upgrade
 from planner.documents.content.steps import Caution, Commands, Instruction
-from planner.schema import Node
+from planner.engine.schema import Node
 
 
 def _reinstall_plan(plan: Plan) -> Plan:

@@ -40,7 +40,7 @@ from planner.documents.build_steps.vm_data import (
     vms_by_unusual_setting,
 )
 from planner.documents.content.steps import Commands
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 
 STOP_ACTIONS = "the automatic stop action and the cluster's offline action"
 # Settings that only some VMs need: the key and value in the VM data, the first version that has

@@ -34,7 +34,7 @@ from planner.documents.build_steps.storage_data import (
     storage_data,
 )
 from planner.documents.content.steps import Caution, Commands
-from planner.schema import Volume
+from planner.engine.schema import Volume
 
 POOL_NAME = Code("S2D*")
 PARITY_TIER: Entry = {

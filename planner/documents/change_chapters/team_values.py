@@ -27,7 +27,7 @@ from planner.documents.build_steps.switch_ports import cable_networks, with_gues
 from planner.documents.chapters.configuration import switch_port_text
 from planner.documents.confirmed_values import confirmed_cluster_name
 from planner.documents.content.blocks import BLANK
-from planner.schema import Network, Node, Switch, Volume
+from planner.engine.schema import Network, Node, Switch, Volume
 
 
 class Subject(NamedTuple):

@@ -17,7 +17,7 @@ from planner.documents.build_steps.command_line import Value, compared, placehol
 from planner.documents.build_steps.guesses import NETWORK_LABELS, Guess, derived, guess
 from planner.documents.build_steps.vm_data import vm_names
 from planner.documents.change_steps.domain_controllers import with_new_dns_servers
-from planner.schema import Network, Vm
+from planner.engine.schema import Network, Vm
 
 # The label of each field's blank. The numbers stand for the names in the value's path.
 LABELS = {

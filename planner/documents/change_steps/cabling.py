@@ -25,7 +25,7 @@ from planner.documents.change_steps.node_links import (
 )
 from planner.documents.change_steps.transition import Transition, only_node
 from planner.documents.content.steps import Caution, Checklist, Instruction
-from planner.schema import Nic, Node, StorageArray
+from planner.engine.schema import Nic, Node, StorageArray
 
 UNPLUGGED = "Unplugged"
 HEADERS = ("Port", "Before", "Afterward")

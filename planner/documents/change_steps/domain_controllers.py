@@ -13,7 +13,7 @@ from planner.documents.build_steps.guesses import guess
 from planner.documents.build_steps.model import Step, once
 from planner.documents.build_steps.temporary_controller import add_temporary_controller
 from planner.documents.change_steps.transition import Transition, on
-from planner.schema import Network
+from planner.engine.schema import Network
 
 UNNAMED = "the new domain controller"
 RECORDED_SERVERS = "recorded DNS servers"

@@ -46,7 +46,7 @@ from planner.documents.change_steps.node_links import (
 )
 from planner.documents.change_steps.transition import Transition, on, when_drained
 from planner.documents.content.steps import Caution, Checklist, Instruction
-from planner.schema import NicTeam, Node, VirtualSwitch
+from planner.engine.schema import NicTeam, Node, VirtualSwitch
 
 
 def plain(_name: str, value: Value) -> Value:

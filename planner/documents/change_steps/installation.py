@@ -50,7 +50,7 @@ from planner.documents.change_steps.transition import (
     placed,
 )
 from planner.documents.content.steps import Caution, Instruction, instructions
-from planner.schema import Node
+from planner.engine.schema import Node
 
 TITLES = {"rename-computers": "Rename the computer"}
 

@@ -47,7 +47,7 @@ from planner.documents.change_steps.transition import ALL_VMS, RACK, Transition,
 from planner.documents.change_steps.validation import ONLINE_TESTS, REPORT, spare_disk_test
 from planner.documents.change_steps.volumes import wait_for_pool
 from planner.documents.content.steps import Caution
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 
 MATCH_HOSTS = (
     "Where the other nodes have different values, use theirs. Live migration can fail between "

@@ -10,7 +10,7 @@ from planner.documents.build_steps.address_steps import new_nic_commands
 from planner.documents.build_steps.model import Step, once, run
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.change_steps.transition import RACK, Transition, on
-from planner.schema import Hba, Nic, Node
+from planner.engine.schema import Hba, Nic, Node
 
 
 def _cards(card_ports: Sequence[Nic | Hba]) -> Iterator[str]:

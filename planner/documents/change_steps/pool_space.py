@@ -12,7 +12,7 @@ from planner.documents.build_steps.model import Step, as_unit
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage_data import POOL
 from planner.documents.change_steps.transition import Transition, on
-from planner.schema import Volume
+from planner.engine.schema import Volume
 
 # Windows lists a node once for each storage subsystem, and so its drives appear more than once.
 FREE_SPACE = (

@@ -13,8 +13,8 @@ from planner.documents.build_steps.plan_terms import is_2008r2, uses_mpio
 from planner.documents.build_steps.storage_connections import list_paths
 from planner.documents.build_steps.storage_data import claims_disks
 from planner.documents.change_steps.transition import ALL_VMS, Transition, on
-from planner.schema import Node, Observation
-from planner.schema.health import FaultKind
+from planner.engine.schema import Node, Observation
+from planner.engine.schema.health import FaultKind
 
 ACTION = "repair-faults"
 # Up to version 1.4.0, one step of the preparation covered all repairs.

@@ -26,7 +26,7 @@ from planner.documents.change_steps.blanks import vm_list
 from planner.documents.change_steps.host_network import rebuilt_networks
 from planner.documents.change_steps.transition import ALL_VMS, Transition, on, only_node
 from planner.documents.content.steps import Caution, Checklist, Instruction
-from planner.schema import Host
+from planner.engine.schema import Host
 
 HOST_SETTINGS = ("time_zone", "power_plan", "memory_dump", "remote_registry", "automount")
 # The other steps of a node visit take care of these.

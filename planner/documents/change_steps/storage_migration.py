@@ -28,7 +28,7 @@ from planner.documents.change_steps.volumes import (
     second_folder,
 )
 from planner.documents.content.steps import Caution, Checklist, Instruction
-from planner.schema import Vm, Volume
+from planner.engine.schema import Vm, Volume
 
 MOVE_STEP = "move-vm-storage"
 BATCH_STEP = "move-batch-"  # followed by its number

@@ -31,7 +31,7 @@ from planner.documents.change_steps.transition import (
     when_drained,
 )
 from planner.documents.content.steps import Caution, Commands, Instruction, instructions
-from planner.schema import Node
+from planner.engine.schema import Node
 
 
 def enable_mpio(plan: Plan, node: Node) -> Iterator[Step]:

@@ -11,7 +11,7 @@ from planner.documents.build_steps.leaving import health_check
 from planner.documents.build_steps.model import NETWORK_TEAM, Step, once
 from planner.documents.change_steps.transition import RACK, Transition
 from planner.documents.content.steps import Caution, Instruction
-from planner.schema import Switch
+from planner.engine.schema import Switch
 
 
 def add_switch(change: Transition, work: AddSwitch) -> Iterator[Step]:

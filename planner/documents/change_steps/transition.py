@@ -9,7 +9,7 @@ from planner.core.plan import VERSIONS, Plan
 from planner.documents.build_steps.model import EVERY_NODE, Step, as_unit, once
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.content.steps import Commands, Instruction
-from planner.schema import Node
+from planner.engine.schema import Node
 
 RACK = "at the rack"
 STORAGE_TEAM = "with the storage team"

@@ -36,7 +36,7 @@ from planner.documents.change_steps.pool_space import check_pool_space
 from planner.documents.change_steps.storage_paths import path_check, single_path_caution
 from planner.documents.change_steps.transition import ALL_VMS, RACK, STORAGE_TEAM, Transition, on
 from planner.documents.content.steps import Caution, Checklist, Commands, Instruction
-from planner.schema import Node, Volume
+from planner.engine.schema import Node, Volume
 
 CSV_PATH = "$csv.SharedVolumeInfo[0].FriendlyVolumeName"
 # A pool's CSV is named like "Cluster Virtual Disk (Data)", in the language of Windows.

@@ -16,7 +16,7 @@ from planner.documents.build_steps.data_file import plan_data
 from planner.documents.content.blocks import Column, Heading, Kind, Table, make_cell
 from planner.documents.content.groups import make_grouped_table
 from planner.documents.content.lean import fit_columns, lean
-from planner.schema import Network, Node
+from planner.engine.schema import Network, Node
 
 Values = Mapping[str, Any]
 Setting = tuple[str, str | None]  # a setting without a value is not printed

@@ -37,7 +37,7 @@ from planner.documents.chapters.resilience import (
     worst_impact,
 )
 from planner.documents.content.blocks import DASH, Block, Column, table
-from planner.schema import Node
+from planner.engine.schema import Node
 
 RESILIENCY_REASONS = {
     "two_way_mirror": "The data is stored twice. A second failure during a repair "

@@ -30,7 +30,7 @@ from planner.documents.build_steps.storage_maintenance import (
 )
 from planner.documents.chapters.duty import Duty
 from planner.documents.content.steps import Caution
-from planner.schema import Witness
+from planner.engine.schema import Witness
 
 NO_WITNESS = (
     "Without a witness, the cluster can stop when a node goes down, so add one first or schedule "

@@ -16,7 +16,7 @@ from planner.documents.chapters.resilience import (
     single_failures,
     worst_impact,
 )
-from planner.schema import Nic, NicTeam, Node
+from planner.engine.schema import Nic, NicTeam, Node
 
 TRAFFIC = {
     "management": "management",

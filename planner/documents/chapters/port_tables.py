@@ -19,7 +19,7 @@ from planner.documents.chapters.configuration import names_text
 from planner.documents.content.blocks import Block, Heading, Panel, Panels, Table, TableCell, Text
 from planner.documents.content.lean import LINE, fit_columns, lean
 from planner.documents.shared_hardware import new_ports
-from planner.schema import Network, Nic, Node, StorageArray, Switch
+from planner.engine.schema import Network, Nic, Node, StorageArray, Switch
 
 HEADINGS = (
     Heading("Port", 1, "strong"),

@@ -39,7 +39,7 @@ from planner.documents.chapters.resilience import (
 )
 from planner.documents.chapters.storage_sizing import storage_sizing
 from planner.documents.content.blocks import DASH, Block, Column, Table, Text, table
-from planner.schema import Vm
+from planner.engine.schema import Vm
 
 MAX_NAMES = 4
 

@@ -21,7 +21,7 @@ from planner.documents.chapters.configuration import (
 from planner.documents.chapters.nodes import address_tables
 from planner.documents.chapters.settings import credential_guard
 from planner.documents.content.blocks import BLANK, Block, Table
-from planner.schema import Node
+from planner.engine.schema import Node
 
 WWPNS_PER_TABLE = 3
 REPEATED_LUNS = "repeated-luns"  # left out of a plan that also has the storage team's sheet

@@ -18,12 +18,12 @@ from planner.core.labels import system_name, version_name
 from planner.core.plan import VERSIONS, Plan, at_least
 from planner.core.vms import total_load
 from planner.documents.deal.software import license_version
+from planner.engine.schema import Vm
+from planner.engine.schema.fields import Edition
 from planner.offers.clusters import clusters_of
 from planner.offers.licenses import SMALL_PACK
 from planner.offers.materials import Material, join_details
 from planner.offers.other_servers import other_server
-from planner.schema import Vm
-from planner.schema.fields import Edition
 from planner.sizing.licenses import ClusterLicenses
 from planner.sizing.prices import LICENSE_PRICES
 

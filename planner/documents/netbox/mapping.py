@@ -31,7 +31,7 @@ from planner.documents.netbox.objects import (
     slug,
     truncate_with_hash,
 )
-from planner.schema import Cable, Hba, Network, Nic, Node, Vm
+from planner.engine.schema import Cable, Hba, Network, Nic, Node, Vm
 
 ROLES = {"Server": "2196f3", "Switch": "4caf50", "Storage": "ff9800"}  # role name to color
 COLORS = {  # in NetBox's notation

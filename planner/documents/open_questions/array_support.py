@@ -7,8 +7,8 @@ from planner.core.hosted_arrays import physical_arrays
 from planner.core.paths import path
 from planner.core.plan import Plan
 from planner.documents.open_questions.missing_text import Place
+from planner.engine.schema import StorageArray
 from planner.offers.array_materials import describe_ports, far_ends
-from planner.schema import StorageArray
 
 ARRAY_SUPPORT = "array-support"
 

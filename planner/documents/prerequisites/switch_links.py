@@ -28,7 +28,7 @@ from planner.documents.prerequisites.model import (
     need,
 )
 from planner.documents.shared_hardware import new_links, new_uplinks, shared_switches
-from planner.schema import Network
+from planner.engine.schema import Network
 
 
 def links_and_uplinks(plan: Plan) -> Iterator[Prerequisite]:

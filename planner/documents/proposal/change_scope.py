@@ -12,8 +12,8 @@ from planner.core.caching import once_per_plan
 from planner.core.host_ports import ports
 from planner.core.lifecycle import versions_after
 from planner.core.plan import Plan
+from planner.engine.schema import Node, StorageArray, Switch
 from planner.offers.pieces import hardware
-from planner.schema import Node, StorageArray, Switch
 
 
 class Measure(Enum):

@@ -9,8 +9,8 @@ from planner.core.grouping import by_key
 from planner.core.health import current_faults, is_minor
 from planner.core.lasting_faults import subject_after
 from planner.core.plan import Plan
+from planner.engine.schema import Observation
 from planner.offers.published import FaultOutcome
-from planner.schema import Observation
 
 
 def repair_tasks(plan: Plan) -> dict[Observation, Task]:

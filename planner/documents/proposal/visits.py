@@ -13,7 +13,7 @@ from planner.change_plan.work_clock import TASK_MINUTES_PER_DAY
 from planner.core.grouping import by_key
 from planner.core.maintenance_window import weekday_numbers
 from planner.core.working_days import SATURDAY
-from planner.schema import MaintenanceWindow
+from planner.engine.schema import MaintenanceWindow
 
 FIRST_WORKING_HOUR, LAST_WORKING_HOUR = 8, 18  # as in the proposal's standard assumptions
 VisitKind = Literal["business_hours", "after_hours", "vm_preparation"]

@@ -10,10 +10,10 @@ from planner.core.paths import Position, owner_class, part_at, replace_at
 from planner.core.plan import Plan
 from planner.core.references import list_of, ref_of
 from planner.core.structure import field_annotations
+from planner.engine.schema.fields import Amount, Normalized, WholeNumber
 from planner.importers.build_workbook.layout import comparable_text
 from planner.importers.column_headers import matching_option
 from planner.importers.dates import read_date
-from planner.schema.fields import Amount, Normalized, WholeNumber
 
 # Excel turns a port such as 1/10 into a date, and a long number into scientific notation.
 EXCEL_DATE = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}( 00:00:00)?")

@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 
 from planner.core.formatting import join_names
 from planner.core.paths import path
+from planner.engine.schema.fields import normalize_address
 from planner.importers.cluster_report.nics import driver_property, virtual_adapter
 from planner.importers.cluster_report.platform import cluster_addresses, network_of
 from planner.importers.cluster_report.reading import (
@@ -15,7 +16,6 @@ from planner.importers.cluster_report.reading import (
     find_by_name,
 )
 from planner.importers.cluster_report.report import Answers, Values
-from planner.schema.fields import normalize_address
 
 # Windows lists these for an adapter that has no IPv6 DNS servers.
 DNS_PLACEHOLDER = re.compile(r"fec0:(?:0+:){2}ffff::[123](?:%\d+)?", re.IGNORECASE)

@@ -10,6 +10,7 @@ from planner.core.ownership import as_today
 from planner.core.paths import Position, path
 from planner.core.plan import Plan
 from planner.core.references import reference_faults
+from planner.engine.schema import Vm
 from planner.importers.cluster_report.adapters import read_interfaces
 from planner.importers.cluster_report.hbas import read_hbas
 from planner.importers.cluster_report.health.cluster import check_cluster
@@ -39,7 +40,6 @@ from planner.importers.cluster_report.switches import read_switches
 from planner.importers.cluster_report.teams import read_teams
 from planner.importers.cluster_report.vms import read_vms
 from planner.importers.cluster_report.volumes import read_volumes
-from planner.schema import Vm
 
 # The order matters, because later steps use the nodes, networks and volumes of earlier ones.
 STEPS = (

@@ -6,11 +6,11 @@ It lists the details that vendor support asks for, which are unknown until the s
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from planner.engine.schema.fields import normalize_wwn
 from planner.importers.cluster_report.hbas import PORTS
 from planner.importers.cluster_report.model_names import plain_model
 from planner.importers.cluster_report.nics import is_port
 from planner.importers.cluster_report.report import Answers, ClusterReport, Values
-from planner.schema.fields import normalize_wwn
 
 
 @dataclass(frozen=True, slots=True)

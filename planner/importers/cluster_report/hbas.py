@@ -1,6 +1,7 @@
 """Reads the nodes' HBAs and iSCSI initiator names from a cluster report into the plan."""
 
 from planner.core.paths import path
+from planner.engine.schema.fields import normalize_wwn
 from planner.importers.cluster_report.health import hba_links
 from planner.importers.cluster_report.reading import (
     Part,
@@ -10,7 +11,6 @@ from planner.importers.cluster_report.reading import (
     free_name,
 )
 from planner.importers.cluster_report.report import Answers, Values
-from planner.schema.fields import normalize_wwn
 
 PORTS: dict[str | int, str] = {
     1: "fibre_channel",

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from planner.core.lifecycle import FUNCTIONAL_LEVELS
 from planner.core.paths import path
 from planner.core.plan import VERSIONS
+from planner.engine.schema.fields import Version
 from planner.importers.cluster_report.editions import editions_by_node
 from planner.importers.cluster_report.reading import (
     Part,
@@ -14,7 +15,6 @@ from planner.importers.cluster_report.reading import (
     RemarkKind,
 )
 from planner.importers.cluster_report.report import Values
-from planner.schema.fields import Version
 
 # The first build of each version.
 BUILDS: dict[int, Version] = {

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any, TypeVar
 
-from planner.schema.fields import one_line
+from planner.engine.schema.fields import one_line
 
 T = TypeVar("T")
 

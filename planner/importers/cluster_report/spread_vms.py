@@ -11,9 +11,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from planner.core.vms import additional_volumes
+from planner.engine.schema import Vm
 from planner.importers.cluster_report.reading import Part
 from planner.plan_json import part_from_document
-from planner.schema import Vm
 
 
 def planned_by_name(entry: Part, names: Iterable[str]) -> dict[str, Part]:

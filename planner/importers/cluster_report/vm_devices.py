@@ -8,6 +8,7 @@ from typing import Any
 from planner.core.formatting import join_names
 from planner.core.host_devices import local_disk_device
 from planner.core.paths import path
+from planner.engine.schema.fields import normalize_wwn
 from planner.importers.cluster_report.adapters import vlan_of
 from planner.importers.cluster_report.disk_paths import is_local, raw_disk, volume_of_path
 from planner.importers.cluster_report.placement import (
@@ -23,7 +24,6 @@ from planner.importers.cluster_report.reading import (
 )
 from planner.importers.cluster_report.report import Answers, Values
 from planner.importers.vms.shared_disks import file_key
-from planner.schema.fields import normalize_wwn
 
 FORMATS: dict[str | int, str] = {
     2: "vhd",

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from planner.core.formatting import number
 from planner.core.host_ports import vm_switches
 from planner.core.plan import Plan
+from planner.engine.schema import Vm, VmDisk, VmNic
 from planner.importers.vms.inventory import SourceDisk, SourceNic, SourceVm
 from planner.importers.vms.selection import ImportChoices
-from planner.schema import Vm, VmDisk, VmNic
 
 WITHOUT_GENERATIONS = ("2008r2", "2012")
 BOOT_DISK_GIB = 100.0

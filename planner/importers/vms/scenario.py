@@ -1,7 +1,7 @@
 """Decides from a VM export whether a plan is a migration from VMware."""
 
+from planner.engine.schema.fields import Scenario
 from planner.importers.vms.inventory import Inventory
-from planner.schema.fields import Scenario
 
 VMWARE_TOOL, HYPER_V_TOOL = "RVTools", "HyperVToolsX"  # other tools and lists can describe either
 

@@ -4,10 +4,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from planner.core.plan import Plan
+from planner.engine.schema import VmSource
 from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.importers.vms.old_hosts import HostNames, with_old_hosts
 from planner.importers.vms.scenario import HYPER_V_TOOL, VMWARE_TOOL
-from planner.schema import VmSource
 
 POWERED_OFF = "powered_off"
 

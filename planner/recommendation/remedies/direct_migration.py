@@ -20,6 +20,7 @@ from planner.core.plan import Plan
 from planner.designer.nic_cards import MAX_NICS
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.teaming import switches_open_to_vms
+from planner.engine.schema import Interface, Network, Nic, Node
 from planner.recommendation.change import Outcome, RecommendedChange, nodes_text
 from planner.recommendation.goals import suits_direct_migration
 from planner.recommendation.remedies.draft_ports import move_interface
@@ -33,7 +34,6 @@ from planner.recommendation.remedies.rewiring import (
 from planner.recommendation.remedies.upgrade_room import slot_check
 from planner.rules.checks.network.network import spare_nics
 from planner.rules.checks.operations.transfer import is_running_pair
-from planner.schema import Interface, Network, Nic, Node
 
 CABLES = 2
 

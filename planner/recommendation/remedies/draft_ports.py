@@ -10,7 +10,7 @@ from typing import Any
 
 from planner.core.paths import with_value
 from planner.core.plan import Connection, Plan
-from planner.schema import Interface, Nic, Node
+from planner.engine.schema import Interface, Nic, Node
 
 PLACEHOLDER_PREFIX = "\0"  # which no real name can contain
 

@@ -6,13 +6,13 @@ from planner.core.formatting import gbps
 from planner.core.paths import Names, map_parts, with_value
 from planner.core.plan import Plan, at_least
 from planner.designer.port_layout import FAST_GBPS
+from planner.engine.schema import Nic
 from planner.recommendation.change import Outcome, RecommendedChange, Step
 from planner.recommendation.goals import is_production_order
 from planner.recommendation.remedies.draft_ports import connections_for
 from planner.recommendation.remedies.new_parts import to_buy
 from planner.recommendation.remedies.replacement import current_nics
 from planner.recommendation.remedies.rewiring import POOL_NIC
-from planner.schema import Nic
 
 
 def is_slow_order(plan: Plan) -> bool:

@@ -15,12 +15,12 @@ from planner.core.plan import VERSIONS, Plan
 from planner.designer.change_request import ChangeRequest
 from planner.designer.planned_changes import ChangeError, array_obstacle, replaceable_switches
 from planner.designer.port_layout import FAST_GBPS
+from planner.engine.schema.fields import Version
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.completion import design_request
 from planner.recommendation.remedies.new_parts import LOOK_UP
 from planner.recommendation.remedies.switch_speeds import slow_speed, slow_switches
 from planner.recommendation.remedies.switches import with_redundant_switches
-from planner.schema.fields import Version
 
 LATEST = version_name(VERSIONS[-1])
 MEANWHILE = (

@@ -10,9 +10,9 @@ from planner.core.known_hardware.nodes import is_sold_used
 from planner.core.ownership import with_ownership
 from planner.core.plan import Plan
 from planner.core.purchase_marks import as_new
+from planner.engine.schema import Hba, Nic, Node, StorageArray, Switch
+from planner.engine.schema.nodes import UPGRADE_ROOM
 from planner.recommendation.change import RecommendedChange, nodes_text
-from planner.schema import Hba, Nic, Node, StorageArray, Switch
-from planner.schema.nodes import UPGRADE_ROOM
 
 LOOK_UP = "Check the new model in the Windows Server Catalog before you order it."
 NO_SLOT = "There is no free slot"

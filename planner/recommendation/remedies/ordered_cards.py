@@ -6,8 +6,8 @@ from planner.core.baseline import is_client_hardware
 from planner.core.grouping import by_key
 from planner.core.name_series import next_name
 from planner.core.plan import Plan
+from planner.engine.schema import Nic
 from planner.offers.adapter_materials import ports_to_order, used_cards
-from planner.schema import Nic
 
 
 def with_cards_as_ordered(before: Plan, after: Plan) -> Plan:

@@ -20,7 +20,7 @@ from planner.core.known_hardware.adapters import ONBOARD
 from planner.core.link_speeds import switch_port_speeds
 from planner.core.plan import Plan, at_least
 from planner.designer.port_layout import FAST_GBPS
-from planner.schema import Nic, Node
+from planner.engine.schema import Nic, Node
 
 MAX_ATTEMPTS = 400  # for one node, including dead ends
 Assignment = dict[str, str]  # the name of the real port for each port in the draft

@@ -9,7 +9,7 @@ from planner.analysis.network_layout.cables import port_groups
 from planner.core.grouping import by_key
 from planner.core.paths import Names
 from planner.core.plan import Plan
-from planner.schema import Node, StorageArray, Switch
+from planner.engine.schema import Node, StorageArray, Switch
 
 Role = Literal["lan", "storage"]
 

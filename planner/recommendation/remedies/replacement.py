@@ -27,6 +27,7 @@ from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stages.nodes import FEATURES
 from planner.designer.stages.storage import has_direct_hbas
 from planner.designer.successors import with_free_addresses, with_own_names
+from planner.engine.schema import Nic, Node, Processor
 from planner.offers.licenses import CORES_IN_A_PACK
 from planner.recommendation.change import (
     Option,
@@ -44,7 +45,6 @@ from planner.recommendation.remedies.new_parts import (
     to_buy,
 )
 from planner.rules import Finding
-from planner.schema import Nic, Node, Processor
 from planner.sizing.node_size import CORES_PER_SOCKET
 
 UNCERTIFIED = "certification.not-certified"

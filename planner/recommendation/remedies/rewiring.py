@@ -28,6 +28,7 @@ from planner.designer.edit import Edit
 from planner.designer.nic_cards import MAX_NICS, nic_kind
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.stages import cable_ends
+from planner.engine.schema import Nic, Node
 from planner.offers.adapter_materials import ports_to_order
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.costs import card_cost
@@ -56,7 +57,6 @@ from planner.recommendation.remedies.switch_speeds import (
     with_fast_switches,
 )
 from planner.recommendation.remedies.upgrade_room import slot_check
-from planner.schema import Nic, Node
 
 # The fields of a NIC that move to another port along with its traffic.
 WIRING_FIELDS = ("team", "switch", "switch_port", "direct_cable", "cable", "mtu")

@@ -13,10 +13,10 @@ from planner.core.plan import Plan
 from planner.core.rooms import rooms_of, site_noun
 from planner.core.subject_labels import subject_label
 from planner.designer.stages.rooms import with_witness_outside
+from planner.engine.schema import DomainController, Witness
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.rules import Finding
 from planner.rules.fixes import FIXES, ChosenFix, Fix, apply_fixes
-from planner.schema import DomainController, Witness
 
 WITNESS_FIX = FIXES["propose-witness"]
 NOT_RECOMMENDED = frozenset(

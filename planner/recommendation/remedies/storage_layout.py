@@ -21,6 +21,7 @@ from planner.core.name_series import next_name
 from planner.core.paths import Names, map_parts, with_value
 from planner.core.plan import Connection, Plan
 from planner.designer.port_traffic import has_direct_nics
+from planner.engine.schema import ArrayPort, Network, Node, StorageArray
 from planner.recommendation.remedies.draft_ports import (
     connections_for,
     edit_nodes,
@@ -33,7 +34,6 @@ from planner.recommendation.remedies.named_items import change_items
 from planner.recommendation.remedies.redundant_ports import partner_of
 from planner.recommendation.remedies.storage_paths import with_mpio
 from planner.recommendation.remedies.switches import second_name
-from planner.schema import ArrayPort, Network, Node, StorageArray
 
 
 def with_isolated_iscsi(plan: Plan) -> Plan:

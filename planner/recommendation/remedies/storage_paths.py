@@ -17,6 +17,7 @@ from planner.designer.edit import Edit
 from planner.designer.stages import array_ports, cable_ends
 from planner.designer.stages.controllers import ports_for_controllers
 from planner.designer.stages.storage import has_direct_hbas
+from planner.engine.schema import ArrayPort, Hba, Node
 from planner.recommendation.change import (
     Option,
     Outcome,
@@ -37,7 +38,6 @@ from planner.recommendation.remedies.replacement import can_remove, remove_nodes
 from planner.recommendation.remedies.switches import add_partner_switches, spread_cables
 from planner.recommendation.remedies.upgrade_room import slot_check
 from planner.rules import Finding
-from planner.schema import ArrayPort, Hba, Node
 
 REDUNDANT_FILE_SERVER = (
     "Choose a Scale-Out File Server with two nodes, or a NAS with two controllers. It must offer "

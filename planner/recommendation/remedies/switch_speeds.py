@@ -9,6 +9,7 @@ from planner.core.link_speeds import limiting_speed, link_gbps, switch_port_spee
 from planner.core.ownership import with_ownership
 from planner.core.plan import Connection, Plan
 from planner.designer.port_layout import FAST_GBPS
+from planner.engine.schema import Node
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.remedies.draft_ports import (
     connections_for,
@@ -17,7 +18,6 @@ from planner.recommendation.remedies.draft_ports import (
     with_placeholder,
 )
 from planner.recommendation.remedies.named_items import change_items
-from planner.schema import Node
 
 
 def _fastest_links(plan: Plan) -> dict[str, float]:

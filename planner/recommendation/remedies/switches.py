@@ -24,6 +24,7 @@ from planner.core.rooms import switch_twins
 from planner.designer.new_switches import spanning_channels, with_independent_teams, without_stacks
 from planner.designer.port_patterns import PORTS
 from planner.designer.second_room import LINK_CABLES
+from planner.engine.schema import Switch
 from planner.recommendation.change import Outcome, RecommendedChange, apply_steps
 from planner.recommendation.remedies.named_items import change_items
 from planner.recommendation.remedies.redundant_ports import (
@@ -31,7 +32,6 @@ from planner.recommendation.remedies.redundant_ports import (
     partner_of,
     redundant_groups,
 )
-from planner.schema import Switch
 
 CHANGE_KEYS = {"ethernet": "switch", "fibre_channel": "fabric"}
 Moves = dict[Names, str]  # the new switch of each port, by the port's path

@@ -7,8 +7,8 @@ from planner.core.grouping import by_key
 from planner.core.known_hardware.nodes import usable_memory_slots
 from planner.core.ownership import existing_server, with_ownership
 from planner.core.plan import Plan
+from planner.engine.schema import Node
 from planner.recommendation.change import nodes_text
-from planner.schema import Node
 
 
 def memory_checks(plan: Plan, names: Collection[str], size_gib: float) -> tuple[str, ...]:

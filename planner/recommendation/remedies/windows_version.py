@@ -18,13 +18,13 @@ from planner.designer.change_request import ChangeRequest
 from planner.designer.planned_changes import ChangeError
 from planner.designer.stages.inherited_settings import with_workgroup_authentication
 from planner.designer.teaming import TEAMINGS
+from planner.engine.schema.fields import Version
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.recommendation.completion import design_request
 from planner.recommendation.goals import EXTENDED_SUPPORT
 from planner.recommendation.remedies.named_items import change_items
 from planner.recommendation.server_age import old_servers
 from planner.rules import Finding
-from planner.schema.fields import Version
 
 END_OF_SUPPORT_RULES = ("lifecycle.out-of-support", "lifecycle.support-ends-soon")
 QUICK_MIGRATION_ONLY = "membership.workgroup-without-live-migration"

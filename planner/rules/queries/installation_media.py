@@ -6,9 +6,9 @@ from dataclasses import dataclass
 
 from planner.core.plan import Plan
 from planner.core.update_level import BUILDS, Update
+from planner.engine.schema import Node
+from planner.engine.schema.fields import Version
 from planner.rules.queries.storage import uses_s2d
-from planner.schema import Node
-from planner.schema.fields import Version
 
 EPYC_7002_7003 = re.compile(r"\b7\w\w[23]\w?\b", re.IGNORECASE)
 EPYC_9004_9005 = re.compile(r"\b9\w\w[45]\w?\b", re.IGNORECASE)

@@ -9,14 +9,14 @@ from planner.change_plan.new_cluster.fixed_waves import edited_waves
 from planner.core.maintenance_window import MAX_OPEN_MINUTES, MIN_HOURS, YEARS
 from planner.core.plan import Plan
 from planner.core.quantities import GB_PER_GIB
+from planner.engine.schema import MaintenanceWindow, MigrationChoices, VmSource
+from planner.engine.schema.migration import MAX_ROLLBACK_DAYS
+from planner.engine.schema.work import MAX_COPY_RATE, Weekday
 from planner.importers.vms.inventory import SourceVm
 from planner.importers.vms.sources import with_sources
 from planner.models import Plan as PlanRow
 from planner.offers.offer_json import InvalidOfferError
 from planner.offers.schema import Offer
-from planner.schema import MaintenanceWindow, MigrationChoices, VmSource
-from planner.schema.migration import MAX_ROLLBACK_DAYS
-from planner.schema.work import MAX_COPY_RATE, Weekday
 from planner.services.former_moves.schedule import THURSDAY
 from planner.services.former_moves.settings import USUAL, WaveSettings, wave_settings
 from planner.services.former_moves.waves import FormerWave, former_period, former_waves

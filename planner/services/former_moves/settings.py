@@ -5,9 +5,9 @@ from dataclasses import dataclass, field
 
 from planner import plan_json
 from planner.analysis.waves import MoveRules
+from planner.engine.schema import Application
+from planner.engine.schema.migration import Criticality, Method
 from planner.models import Plan as PlanRow
-from planner.schema import Application
-from planner.schema.migration import Criticality, Method
 from planner.services.moves import settings_document
 
 

@@ -20,9 +20,9 @@ from planner.core.model_changes import is_other_model
 from planner.core.paths import Names, find_item, find_value, path, replace_at, replace_part
 from planner.core.plan import Plan
 from planner.core.renaming import rename_ports, rename_references
+from planner.engine.schema import Certification, StorageArray
+from planner.engine.schema.fields import normalize_line
 from planner.models import Hba, Nic, Node, Storage
-from planner.schema import Certification, StorageArray
-from planner.schema.fields import normalize_line
 from planner.services.plans.hardware_rows import MAX_INTEGER, Columns
 
 HardwareRow = Node | Nic | Hba | Storage

@@ -21,8 +21,8 @@ from planner.change_plan.new_cluster.fixed_waves import (
 from planner.change_plan.work import BuildCluster
 from planner.core.kept_hosts import kept_hosts
 from planner.core.plan import Plan
+from planner.engine.schema import StartedTurn
 from planner.models import Plan as PlanRow
-from planner.schema import StartedTurn
 from planner.services.build_records import records_of
 from planner.services.done_tasks import done_tasks, started_tasks
 from planner.services.plans.revisions import plan_as_of

@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from planner.core.plan import Plan
+from planner.engine.schema import OwnWork
 from planner.models import CompanyDetails, Plan as PlanRow, Team
-from planner.schema import OwnWork
 
 
 def default_region(team: Team) -> str | None:

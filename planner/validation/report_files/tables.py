@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from planner.schema.fields import one_line
+from planner.engine.schema.fields import one_line
 from planner.validation.report_files.html_report import HtmlSection
 
 NOTHING = ("", "value not found", "<unknown>", "unknown")  # placeholders for no value

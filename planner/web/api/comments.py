@@ -11,8 +11,8 @@ from ninja.errors import HttpError
 from pydantic import AfterValidator, ConfigDict, Field
 
 from planner import models
+from planner.engine.schema.fields import normalize_text
 from planner.models import Action, Plan as PlanRow
-from planner.schema.fields import normalize_text
 from planner.services import comments
 from planner.web.api.access import find_plan, is_member, open_plan, refuse, user_of
 from planner.web.api.lists import Page, Paging, paginate_rows, set_location_header

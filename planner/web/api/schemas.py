@@ -12,8 +12,8 @@ from pydantic import AfterValidator, ConfigDict, Field
 from pydantic.config import JsonDict
 
 from planner.core.price_list import ListedPrice
+from planner.engine.schema.fields import Scenario, normalize_text
 from planner.models import Plan as PlanRow, Revision, SearchTerm, User
-from planner.schema.fields import Scenario, normalize_text
 from planner.services.clients.client_change import change_text
 from planner.services.search import Hardware
 from planner.web.api.lists import Page

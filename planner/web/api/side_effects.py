@@ -6,8 +6,8 @@ from django.http import HttpResponse
 
 from planner.core.formatting import and_list, pluralize
 from planner.core.plan import Plan
+from planner.engine.schema import OwnWork
 from planner.models import Plan as PlanRow
-from planner.schema import OwnWork
 
 
 def warn(response: HttpResponse, text: str) -> None:

@@ -10,10 +10,10 @@ from planner.change_plan.new_cluster.host_moves import groups_of
 from planner.core.formatting import join_names, pluralize
 from planner.core.grouping import by_key
 from planner.core.plan import Plan
+from planner.engine.schema import Application
 from planner.importers.application_list import MAX_NAMED, ApplicationList, ListedVm
 from planner.importers.import_report import ImportRemark
 from planner.models import Plan as PlanRow
-from planner.schema import Application
 from planner.vm_moves.choices import choices_of
 from planner.vm_moves.groups import matches_any, merge_applications
 from planner.web.list_preview import ListPreview

@@ -4,7 +4,7 @@ from django import forms
 from django.contrib import messages
 
 from planner.documents.build_progress import ACCEPTED, FAILED, Task
-from planner.schema.fields import one_line
+from planner.engine.schema.fields import one_line
 from planner.services.build_records import mark_tasks_complete
 from planner.web.build.ticks import PostedStep, SeenSteps, StepChangedError, report_changed
 from planner.web.http import PageRequest

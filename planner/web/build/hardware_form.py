@@ -13,9 +13,9 @@ from planner.core.labels import version_name
 from planner.core.like_parts import LikeParts
 from planner.core.model_changes import follow_model_changes
 from planner.core.plan import Plan
-from planner.schema import Certification, Nic, Node
-from planner.schema.field_info import FieldInfo
-from planner.schema.fields import Version
+from planner.engine.schema import Certification, Nic, Node
+from planner.engine.schema.field_info import FieldInfo
+from planner.engine.schema.fields import Version
 from planner.services.known_models import KnownModel
 from planner.web.build.question_forms import QuestionForm, ValueInput, wizard_field
 from planner.web.findings.question_list import FormTopic

@@ -23,8 +23,8 @@ from planner.core.plan import Plan
 from planner.core.structure import field_annotations
 from planner.core.subject_labels import field_at
 from planner.designer.questions.name_texts import read_unit
+from planner.engine.schema.field_info import FieldInfo
 from planner.models import Question
-from planner.schema.field_info import FieldInfo
 from planner.services.client_question_answers import answer_text, class_at, note_text
 from planner.services.client_questions import MAX_VALUES, Answer, value_key
 from planner.web.build.question_choices import LinkChoice

@@ -17,9 +17,9 @@ from planner.core.formatting import growth_text, join_names, number, pluralize
 from planner.designer.answering import is_bare
 from planner.designer.chosen_servers import Site, with_whole_plan
 from planner.designer.questions.question import AnswersError
+from planner.engine.schema import Drive
+from planner.engine.schema.fields import Edition, one_line
 from planner.models import Action
-from planner.schema import Drive
-from planner.schema.fields import Edition, one_line
 from planner.services.move_overview import is_from_vmware
 from planner.services.moves import change_settings
 from planner.services.plans.designing import other_clusters

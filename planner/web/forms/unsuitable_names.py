@@ -6,7 +6,7 @@ from django import forms
 
 from planner.core.field_paths import Leaf
 from planner.core.plan import Plan
-from planner.schema import Volume
+from planner.engine.schema import Volume
 
 PEER_FIELDS = {
     ("Switch", "connected_to"),

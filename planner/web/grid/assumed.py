@@ -15,7 +15,7 @@ from planner.core.paths import names_in, path
 from planner.core.plan import Plan
 from planner.core.structure import member_name
 from planner.designer.current_reasons import current_reason
-from planner.schema import Assumption
+from planner.engine.schema import Assumption
 from planner.web.findings.fix_links import section_of
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.grid import GridRow

@@ -20,8 +20,8 @@ from planner.core.name_series import next_name
 from planner.core.paths import Position, part_at, path, replace_at
 from planner.core.plan import Plan
 from planner.core.renaming import rename_ports, rename_references
-from planner.schema import Node, StorageArray
-from planner.schema.field_info import fields_with
+from planner.engine.schema import Node, StorageArray
+from planner.engine.schema.field_info import fields_with
 from planner.web.forms.field_groups import FieldGroup
 from planner.web.forms.part_form import PartForm, row_count
 from planner.web.grid.grid import MAX_ROWS, Grid

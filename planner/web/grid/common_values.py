@@ -8,7 +8,7 @@ from planner.core.assumptions import assumed_fields
 from planner.core.formatting import LabelledValue
 from planner.core.paths import path
 from planner.core.plan import Plan
-from planner.schema import Node
+from planner.engine.schema import Node
 from planner.web.forms.part_form import PartForm, row_count
 from planner.web.grid.grid import MAX_ROWS, GridRow
 from planner.web.grid.list_actions import with_values_of

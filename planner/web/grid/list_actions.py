@@ -18,8 +18,8 @@ from planner.core.plan import Plan
 from planner.core.references import references_to
 from planner.core.renaming import remove_references
 from planner.core.structure import field_annotations, part_of
-from planner.schema import DynamicMemory, Hba, Interface, Nic, Node
-from planner.schema.field_info import fields_with
+from planner.engine.schema import DynamicMemory, Hba, Interface, Nic, Node
+from planner.engine.schema.field_info import fields_with
 from planner.web.grid.list_spec import ListSpec
 
 

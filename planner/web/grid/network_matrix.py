@@ -12,7 +12,7 @@ from django.http import QueryDict
 from planner.core.paths import Position, path
 from planner.core.plan import Plan
 from planner.core.typed_addresses import read_address
-from planner.schema import Interface, Node
+from planner.engine.schema import Interface, Node
 from planner.web.forms.fields import UnknownNameError, read_name, sentence
 from planner.web.forms.part_form import posted_name, row_count
 from planner.web.grid.matrix_paste import paste_into_matrix

@@ -15,7 +15,7 @@ from planner.core.renaming import canonical
 from planner.core.subject_labels import position_text
 from planner.core.vm_origins import with_vm_edits_recorded
 from planner.designer.questions.name_texts import IncompleteUnitError, read_unit
-from planner.schema import Vm
+from planner.engine.schema import Vm
 from planner.sizing.plan_limits import limit_fault
 from planner.web.forms.fields import sentence
 from planner.web.forms.part_form import PartForm

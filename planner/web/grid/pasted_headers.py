@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 from planner.core.units import conversion_factor
+from planner.engine.schema import Requirement, Vm
 from planner.importers.column_headers import ColumnHeader, read_headers
 from planner.importers.columns import SourceTable
 from planner.importers.list_rows import (
@@ -17,7 +18,6 @@ from planner.importers.list_rows import (
 )
 from planner.importers.vms.column_meanings import DISK_COUNT, SIZES, TOGETHER
 from planner.importers.vms.list_columns import ListColumns
-from planner.schema import Requirement, Vm
 from planner.web.grid.list_spec import ListSpec
 
 OWNER = "owner"  # the key of the column that names the node or array in a nested list

@@ -4,6 +4,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from planner.engine.schema import Vm
 from planner.importers.column_headers import ColumnHeader, join_second_row, read_headers
 from planner.importers.import_report import (
     ImportRemark,
@@ -18,7 +19,6 @@ from planner.importers.list_rows import (
     title_note,
 )
 from planner.importers.text_tables import parse_pasted_cells
-from planner.schema import Vm
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.pasted_headers import (
     OWNER,

@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
 from planner.core.plan import Plan
-from planner.schema.fields import same_name
+from planner.engine.schema.fields import same_name
 from planner.services.plans.designing import other_clusters
 from planner.web.grid.blocks import Block
 from planner.web.grid.empty_addresses import FILL, fill_empty_addresses

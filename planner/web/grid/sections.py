@@ -9,7 +9,7 @@ from planner.core.backup import sells_backup
 from planner.core.plan import Plan, at_least
 from planner.core.sections import PAGE_TITLES
 from planner.core.traffic_classes import has_roce
-from planner.schema import (
+from planner.engine.schema import (
     CapacityPolicy,
     Client,
     Cluster,

@@ -9,8 +9,8 @@ from planner import plan_json
 from planner.core.labels import version_name
 from planner.core.plan import VERSIONS, Plan
 from planner.diagrams.cluster import DrawingOptions, draw_cluster, page_svg
+from planner.engine.schema.fields import Version
 from planner.paths import PACKAGE
-from planner.schema.fields import Version
 
 FOLDER = PACKAGE / "examples"
 OLDEST_CURRENT_VERSION: Version = "2022"  # the oldest version that is common for new clusters

@@ -6,7 +6,7 @@ from typing import Any
 from planner.core.formatting import gib, join_names
 from planner.core.plan import Plan
 from planner.documents.chapters.recovery import recovery_table
-from planner.schema import Vm
+from planner.engine.schema import Vm
 from planner.web.grid.section import tab_view
 from planner.web.requirements.workload_figures import workload_figures
 

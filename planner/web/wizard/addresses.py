@@ -20,7 +20,7 @@ from planner.designer.questions.answers import QUESTIONS, Answers
 from planner.designer.questions.identity import domain_controllers
 from planner.designer.questions.name_texts import complete_names, distinguished_name, split_names
 from planner.designer.stages.networks import lan_of
-from planner.schema import Network
+from planner.engine.schema import Network
 from planner.web.wizard.address_table import address_table
 from planner.web.wizard.fields import (
     UNTAGGED,

@@ -20,7 +20,7 @@ from planner.core.model_changes import follow_model_changes, is_other_model
 from planner.core.name_ranges import abbreviate_names
 from planner.core.plan import Plan
 from planner.documents.chapters.resilience import in_words
-from planner.schema import Certification, Hba, Nic, Node, StorageArray
+from planner.engine.schema import Certification, Hba, Nic, Node, StorageArray
 from planner.web.wizard.fields import Choice, Option, TextField
 from planner.web.wizard.layout import Include, Live, MoreOptions, stacked
 from planner.web.wizard.product_names import split_product

@@ -9,7 +9,7 @@ from django.http import QueryDict
 
 from planner.core.formatting import date
 from planner.core.working_days import NO_REASON, reason_of
-from planner.schema import ClosedDates
+from planner.engine.schema import ClosedDates
 from planner.web.forms.planned_day import PlannedDayField
 from planner.web.own_work import MAX_TITLE_LENGTH, line_field
 

@@ -15,7 +15,7 @@ from planner.core.rooms import rooms_of
 from planner.designer.questions.between_rooms import round_trip_ms, route_gbps, routes
 from planner.designer.questions.rooms import entered_rooms
 from planner.designer.wiring import duties
-from planner.schema import Network, Volume
+from planner.engine.schema import Network, Volume
 
 ROUTE_ANSWERS = {"cable routes": routes, "link speed": route_gbps, "round-trip time": round_trip_ms}
 

@@ -10,8 +10,8 @@ from django.utils import timezone
 
 from planner.core.paths import path
 from planner.core.plan import Plan
-from planner.schema import Observation
-from planner.schema.health import FaultKind
+from planner.engine.schema import Observation
+from planner.engine.schema.health import FaultKind
 from planner.web.forms.fields import DayField
 
 MAX_DESCRIPTION = 300

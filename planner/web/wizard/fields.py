@@ -17,7 +17,7 @@ from planner.core.quantities import VLAN, Quantity, SeveralValuesError, UnreadWo
 from planner.designer.questions.answer_checks import DOMAIN
 from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.question import AnswersError
-from planner.schema.fields import normalize_line
+from planner.engine.schema.fields import normalize_line
 
 UNTAGGED = "None"
 WRONG_SUBNET = "Enter a subnet with a prefix length from /8 to /30, such as 10.20.10.0/24"

@@ -22,11 +22,11 @@ from planner.core.grouping import by_key
 from planner.core.hardware import model_name
 from planner.core.plan import Plan
 from planner.documents.proposal.english.pieces import SWITCHES, price_name
+from planner.engine.schema import Hba, Nic, Node, StorageArray
 from planner.offers.clusters import clusters_of
 from planner.offers.licenses import CORES_IN_A_PACK, DESKTOPS, is_pack, single_licenses, split_packs
 from planner.offers.pieces import BUSES, MEDIA, has_pool, switch_piece
 from planner.offers.schema import Piece
-from planner.schema import Hba, Nic, Node, StorageArray
 from planner.web.wizard.origins import KEPT, NEW, origin_of
 
 PartCounts = Counter[str]  # the number of parts with each description

@@ -18,8 +18,8 @@ from planner.designer.host_nodes import ANY_NODE, with_planned_memory
 from planner.designer.questions import old_hosts
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
-from planner.schema import MigrationChoices, OldHost, Processor
-from planner.schema.migration import BootDevice
+from planner.engine.schema import MigrationChoices, OldHost, Processor
+from planner.engine.schema.migration import BootDevice
 from planner.vm_moves.choices import chosen_method, source_platform
 from planner.web.wizard.fields import AmountField, Choice, Option, TextField, select, strict_reader
 from planner.web.wizard.row_table import Column, RowTable, Values

@@ -7,7 +7,7 @@ from planner.core.name_ranges import name_ranges
 from planner.core.ownership import added_cards
 from planner.core.plan import Plan
 from planner.core.similar_nodes import NodeGroup
-from planner.schema import Nic
+from planner.engine.schema import Nic
 
 NOTHING_ORDERED = "Enter the cards that each kept host has today. So far, none is ordered for it."
 

@@ -12,7 +12,7 @@ from planner.core.known_hardware.adapters import find_adapter
 from planner.core.known_hardware.nodes import needs_socket_count, server_of
 from planner.core.known_hardware.processors import find_processor, is_processor_model
 from planner.core.traffic_classes import ROCE
-from planner.schema import Node
+from planner.engine.schema import Node
 
 FIRST_SUGGESTED_YEAR = (
     2014  # Older processors are recognized too, but would only lengthen the list.

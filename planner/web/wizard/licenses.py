@@ -25,8 +25,8 @@ from planner.designer.license_costs import list_cost
 from planner.designer.questions.answers import Answers
 from planner.designer.running_cluster import is_description
 from planner.documents.chapters.license_count import describe_license_count
-from planner.schema import OwnedLicenses
-from planner.schema.fields import Edition
+from planner.engine.schema import OwnedLicenses
+from planner.engine.schema.fields import Edition
 from planner.sizing.licenses import round_half_up
 from planner.sizing.prices import STANDARD
 from planner.web.wizard.fields import AmountField, select

@@ -17,7 +17,7 @@ from planner.designer.stages.storage import FIRST_VERSION
 from planner.designer.stages.switches import switch_names
 from planner.designer.teaming import teaming_of, usual_teaming
 from planner.designer.unlike_cards import fits_card_tables
-from planner.schema import Switch
+from planner.engine.schema import Switch
 from planner.web.wizard.card_table import CardTable
 from planner.web.wizard.fields import Checkbox, Choice, Option
 from planner.web.wizard.kept_host_cards import describe_ordered_cards, with_host_names

@@ -11,7 +11,7 @@ from planner.core.plan import Plan
 from planner.core.quantities import COPY_RATE
 from planner.core.vms import total_load
 from planner.documents.chapters.resilience import in_words
-from planner.schema import OwnWork
+from planner.engine.schema import OwnWork
 from planner.web.forms.fields import ParsedField, read_count
 from planner.web.wizard.task_forms import TaskForm
 

@@ -13,7 +13,7 @@ from planner.designer.edit import Edit
 from planner.designer.questions.answers import Answers
 from planner.designer.stages.servers import with_processors_for, without_assumed_sizes
 from planner.documents.chapters.resilience import in_words
-from planner.schema import Node
+from planner.engine.schema import Node
 from planner.sizing.node_count import (
     in_sites,
     max_cluster_nodes,

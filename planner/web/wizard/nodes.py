@@ -18,7 +18,7 @@ from planner.designer.questions.answers import Answers
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
 from planner.designer.questions.software import SOFTWARE_FIELDS
-from planner.schema import MigrationChoices, Node
+from planner.engine.schema import MigrationChoices, Node
 from planner.sizing.node_count import max_cluster_nodes
 from planner.sizing.node_size import usual_node_count
 from planner.web.wizard.fields import AmountField, Choice, Option

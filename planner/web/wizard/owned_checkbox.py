@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from planner.core.formatting import join_names
-from planner.schema import Node, StorageArray, Switch
+from planner.engine.schema import Node, StorageArray, Switch
 from planner.web.wizard.fields import Checkbox
 
 

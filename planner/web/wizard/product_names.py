@@ -2,7 +2,7 @@
 
 from planner.core.hardware import model_name, split_vendor
 from planner.core.plan import Plan
-from planner.schema import Node, StorageArray
+from planner.engine.schema import Node, StorageArray
 
 
 def split_product(plan: Plan, text: str | None) -> tuple[str | None, str | None]:

@@ -12,7 +12,7 @@ from planner.designer.questions.descriptions import is_model_name
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.server_texts import DETAILS, parse_server
 from planner.designer.questions.servers import Server
-from planner.schema import Node
+from planner.engine.schema import Node
 from planner.web.wizard.fields import AmountField, TextField, strict_reader
 from planner.web.wizard.row_table import Column, Values
 

@@ -7,7 +7,7 @@ from planner.core.known_hardware.processors import processor_vendor
 from planner.core.plan import Plan
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
-from planner.schema import Node
+from planner.engine.schema import Node
 from planner.web.wizard.fields import Choice
 from planner.web.wizard.origins import KEPT, NEW, ORIGINS, with_origin
 from planner.web.wizard.row_table import Column, RowTable

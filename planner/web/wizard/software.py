@@ -9,7 +9,7 @@ from planner.core.quantities import CALS
 from planner.core.software import may_sell_software
 from planner.designer.questions.answers import Answers
 from planner.designer.questions.software import SOFTWARE_FIELDS, read_vm_names
-from planner.schema import Software
+from planner.engine.schema import Software
 from planner.web.wizard.fields import AmountField, TextField, select
 from planner.web.wizard.layout import side_by_side
 from planner.web.wizard.step_form import StepForm

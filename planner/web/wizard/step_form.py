@@ -14,7 +14,7 @@ from planner.core.labels import lower_first
 from planner.core.plan import VERSIONS, Plan
 from planner.designer.answering import answers_of
 from planner.designer.questions.answers import Answers
-from planner.schema.fields import Version
+from planner.engine.schema.fields import Version
 from planner.web.wizard.layout import checkbox, live_objects
 from planner.web.wizard.owned_checkbox import owned_checkbox
 from planner.web.wizard.row_table import RowTable, Values

@@ -22,7 +22,7 @@ from planner.designer.questions.storage_texts import question_about_type
 from planner.designer.questions.switches import CAN_BE_DIRECT
 from planner.designer.stages.storage import BLOCK_STORAGE, FIRST_VERSION, POOL, has_simple_storage
 from planner.designer.unlike_cards import fits_card_tables
-from planner.schema import StorageArray
+from planner.engine.schema import StorageArray
 from planner.web.wizard import storage_controllers, storage_drives, storage_hbas
 from planner.web.wizard.array_origin import ArrayOrigin
 from planner.web.wizard.fields import AmountField, Checkbox, Choice, Option, TextField

@@ -7,7 +7,7 @@ from planner.core.assumptions import assumed_fields
 from planner.core.guessed_hardware import has_guessed_controllers
 from planner.designer.questions.shared_storage import controllers
 from planner.designer.stages.controllers import STANDBY
-from planner.schema import StorageArray
+from planner.engine.schema import StorageArray
 from planner.web.wizard.fields import Choice, Option
 from planner.web.wizard.layout import Live
 from planner.web.wizard.step_form import StepForm

@@ -11,7 +11,7 @@ from planner.core.baseline import is_client_hardware
 from planner.core.plan import Plan
 from planner.designer.questions.kept_switches import kept_switches, switch_group
 from planner.designer.stages.switches import switch_names
-from planner.schema import Switch
+from planner.engine.schema import Switch
 from planner.web.wizard.fields import AmountField, TextField
 from planner.web.wizard.layout import side_by_side, stacked
 from planner.web.wizard.origins import KEPT, NEW, OriginChoice

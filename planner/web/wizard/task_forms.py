@@ -13,8 +13,8 @@ from planner.change_plan.model import DOWNTIME_LABELS, Downtime
 from planner.change_plan.own_edits import STATED_DOWNTIMES, statable_downtimes
 from planner.core.plan import Plan
 from planner.core.typed_times import read_minutes
-from planner.schema import OwnTask, OwnWork, TaskEdit
-from planner.schema.work import MAX_MINUTES
+from planner.engine.schema import OwnTask, OwnWork, TaskEdit
+from planner.engine.schema.work import MAX_MINUTES
 from planner.web.forms.fields import ParsedField
 from planner.web.own_work import (
     LIMIT,

@@ -13,8 +13,8 @@ from planner.change_plan.vm_files import vm_volumes
 from planner.core.paths import Names, find_value, path
 from planner.core.plan import Plan
 from planner.designer.answered_facts import with_answers
+from planner.engine.schema import Vm, VmDisk
 from planner.models import Action
-from planner.schema import Vm, VmDisk
 from planner.services.plans.today import today_of
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done

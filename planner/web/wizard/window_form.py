@@ -12,9 +12,9 @@ from planner.core.closed_dates import calendar_faults
 from planner.core.formatting import date
 from planner.core.maintenance_window import WEEKDAYS, window_faults
 from planner.core.typed_times import read_hours, read_time_of_day
+from planner.engine.schema import MaintenanceWindow, OwnWork
+from planner.engine.schema.work import MAX_CLOSED_DATES
 from planner.models import Team
-from planner.schema import MaintenanceWindow, OwnWork
-from planner.schema.work import MAX_CLOSED_DATES
 from planner.services.teams.holidays import default_region
 from planner.web.forms.fields import ParsedField, labeled_errors, show_number
 from planner.web.forms.holiday_fields import ask_for_holidays, clean_holidays

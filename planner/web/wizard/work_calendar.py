@@ -8,7 +8,7 @@ from planner.change_plan.timetable import date_range
 from planner.core.maintenance_window import weekday_numbers
 from planner.core.public_holidays import public_holidays
 from planner.core.working_days import DAY, SATURDAY, closed_period, reason_of, working_days
-from planner.schema import ClosedDates, OwnWork
+from planner.engine.schema import ClosedDates, OwnWork
 
 MIN_MONTHS = 2
 MAX_MONTHS = 6

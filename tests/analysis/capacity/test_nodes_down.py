@@ -9,8 +9,8 @@ from planner.analysis.placement.tolerance import placement_tolerance
 from planner.cli.capacity import capacity_lines
 from planner.documents.chapters.capacity import side_by_side
 from planner.documents.proposal.facts import Facts
+from planner.engine.schema import CapacityPolicy
 from planner.rules import check
-from planner.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, a_volume, example, storage
 
 

@@ -8,8 +8,8 @@ from planner.analysis.placement.tolerance import placement_tolerance
 from planner.analysis.placement.tolerance_json import capacity_json
 from planner.cli.capacity import capacity_lines
 from planner.documents.chapters.capacity import volume_table
+from planner.engine.schema import CapacityPolicy
 from planner.rules.checks.storage.space import volume_overfull
-from planner.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, a_volume, storage
 
 SYSTEM = a_vm_disk(size_gib=127, volume="CSV01", kind="fixed")

@@ -11,7 +11,7 @@ import pytest
 
 from planner.analysis.capacity.pool_footprint import PoolServers, spread_volume
 from planner.analysis.capacity.storage_pool import pool_space
-from planner.schema import Drive
+from planner.engine.schema import Drive
 from tests.support.builders import a_node, a_plan, a_volume, storage
 
 THREE_WAY = "three_way_mirror"

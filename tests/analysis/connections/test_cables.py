@@ -6,7 +6,7 @@ import pytest
 
 from planner.analysis.connections.cables import cables
 from planner.analysis.connections.direct_cables import second_ends
-from planner.schema import ArrayPort, Cable, Site, Storage
+from planner.engine.schema import ArrayPort, Cable, Site, Storage
 from tests.designs import DESIGNS
 from tests.support.builders import (
     a_network,

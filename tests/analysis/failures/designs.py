@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.analysis.failures import failure_matrix, parse_components, simulate_failure
-from planner.schema import Drive, Quorum, Witness
+from planner.engine.schema import Drive, Quorum, Witness
 from tests.support.builders import a_vm, a_vm_disk, a_volume, example, storage
 
 POOL = example("s2d-4node-2022")

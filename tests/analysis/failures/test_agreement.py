@@ -14,7 +14,7 @@ from planner.analysis.placement.tolerance import placement_tolerance
 from planner.analysis.resiliency import MIN_SERVERS
 from planner.cli.capacity import capacity_lines
 from planner.documents.build_steps.data_file import plan_data
-from planner.schema import Site
+from planner.engine.schema import Site
 from tests.analysis.failures.designs import pool
 from tests.support.builders import a_plan, a_vm, a_vm_disk, example
 from tests.support.generated import count_cases

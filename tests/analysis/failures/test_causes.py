@@ -7,7 +7,7 @@ import pytest
 from planner.analysis.failures import Component, failure_matrix, simulate_failure
 from planner.analysis.placement import place_after_failure
 from planner.designer.quick_start import quick_start
-from planner.schema import Quorum, Witness
+from planner.engine.schema import Quorum, Witness
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, example
 
 PLAN = quick_start({"client": "Fabrikam", "nodes": 3, "storage": "iSCSI", "vms": "9 x 2/64/80"})

@@ -15,7 +15,7 @@ from planner.analysis.failures import (
 from planner.analysis.failures.effects import RANKS
 from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.analysis.placement import place_all
-from planner.schema import (
+from planner.engine.schema import (
     ArrayPort,
     Interface,
     Mpio,

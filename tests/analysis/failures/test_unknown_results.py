@@ -8,7 +8,7 @@ from planner.analysis.failures import failure_matrix
 from planner.analysis.failures.prerequisites import failure_prerequisites
 from planner.cli.failures import matrix_lines
 from planner.documents.prerequisites import prerequisites
-from planner.schema import Mpio, Quorum, Site, Witness
+from planner.engine.schema import Mpio, Quorum, Site, Witness
 from tests.analysis.failures.designs import POOL, fail, pool, with_arrays
 from tests.rules.test_sound_designs import PLANS
 from tests.support.builders import a_vm, example, storage

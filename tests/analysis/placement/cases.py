@@ -8,7 +8,7 @@ import highspy
 import numpy as np
 
 from planner.analysis.capacity.memory import node_memory
-from planner.schema import CapacityPolicy, Cluster, ClusterProperties
+from planner.engine.schema import CapacityPolicy, Cluster, ClusterProperties
 from tests.support.builders import a_nic, a_node, a_plan, a_vm
 
 SIZES_GIB = (1, 2, 3, 4, 6, 8, 12, 16, 24, 32)

@@ -6,7 +6,7 @@ import pytest
 
 from planner.analysis.placement.drain import drain_node
 from planner.analysis.placement.placement import place_all
-from planner.schema import LiveMigration, Processor
+from planner.engine.schema import LiveMigration, Processor
 from tests.support.builders import a_node, a_plan, a_vm
 
 INTEL, AMD = Processor(vendor="intel"), Processor(vendor="amd")

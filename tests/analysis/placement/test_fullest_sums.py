@@ -11,7 +11,7 @@ from planner.analysis.placement.node_capacity import NodeCapacity
 from planner.analysis.placement.packing import pack_vms
 from planner.analysis.placement.placement import STEPS
 from planner.analysis.placement.tolerance import placement_tolerance
-from planner.schema import CapacityPolicy
+from planner.engine.schema import CapacityPolicy
 from tests.sizing.worked_examples import LARGE_WITH_OFF
 from tests.support.builders import a_node, a_plan, a_vm
 

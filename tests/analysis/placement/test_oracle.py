@@ -8,7 +8,7 @@ import pytest
 from planner.analysis.placement import place_after_failure, place_all
 from planner.analysis.placement.placement import place_all_with_growth
 from planner.analysis.placement.tolerance import placement_tolerance
-from planner.schema import Storage
+from planner.engine.schema import Storage
 from tests.analysis.placement.cases import a_case, fits
 from tests.support.generated import count_cases
 from tests.support.placement_faults import placement_faults

@@ -10,9 +10,9 @@ from planner.analysis.placement.tolerance_json import capacity_json
 from planner.cli.capacity import capacity_lines
 from planner.documents.chapters.capacity import undecided_fields
 from planner.documents.chapters.site_capacity import site_answer, site_table
+from planner.engine.schema import CapacityPolicy, Processor, Site
 from planner.rules import check
 from planner.rules.checks.capacity.reserve import no_growth_without_a_site, none_for_a_site
-from planner.schema import CapacityPolicy, Processor, Site
 from planner.web.analysis.capacity_answer import capacity_answer
 from tests.designs import DESIGNS
 from tests.support.builders import a_node, a_plan, a_vm

@@ -7,7 +7,7 @@ import pytest
 
 from planner import cli
 from planner.analysis.placement.tolerance import placement_tolerance
-from planner.schema import CapacityPolicy
+from planner.engine.schema import CapacityPolicy
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm
 
 

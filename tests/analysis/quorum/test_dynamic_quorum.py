@@ -15,7 +15,7 @@ from planner.analysis.quorum.dynamic_quorum import (
     recount_votes,
     surviving_partition,
 )
-from planner.schema import Quorum, Witness
+from planner.engine.schema import Quorum, Witness
 from tests.support.builders import a_node, a_plan
 
 

@@ -13,7 +13,7 @@ from planner.analysis.quorum.fault_tolerance import (
     simultaneous_failures,
     successive_failures,
 )
-from planner.schema import Quorum, Witness
+from planner.engine.schema import Quorum, Witness
 from tests.support.builders import a_node, a_plan
 from tests.support.fates import fate_of_each_set
 

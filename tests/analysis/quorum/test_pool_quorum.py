@@ -3,7 +3,7 @@
 import pytest
 
 from planner.analysis.quorum.pool_quorum import has_majority, tolerated_server_failures
-from planner.schema import Drive
+from planner.engine.schema import Drive
 from tests.support.builders import a_node, a_plan
 
 

@@ -13,7 +13,7 @@ from planner.analysis.quorum.timeline import (
     simulate_events,
 )
 from planner.analysis.quorum.timeline_text import step_text
-from planner.schema import Quorum, Site, SiteLink, Witness
+from planner.engine.schema import Quorum, Site, SiteLink, Witness
 from tests.support.builders import a_node, a_plan, a_volume, an_array, example, storage
 
 LINE = (QuorumComponent("line"),)

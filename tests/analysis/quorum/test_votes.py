@@ -1,7 +1,7 @@
 import pytest
 
 from planner.analysis.quorum.votes import NodeVote, vote_table
-from planner.schema import Quorum, Witness
+from planner.engine.schema import Quorum, Witness
 from tests.support.builders import a_node, a_plan
 
 

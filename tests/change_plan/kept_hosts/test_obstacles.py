@@ -14,7 +14,7 @@ from planner.core.paths import with_value
 from planner.documents import register_sheets
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.script_folder import script_folder
-from planner.schema import DomainController, RecoveryGroup, Storage, Witness
+from planner.engine.schema import DomainController, RecoveryGroup, Storage, Witness
 from tests.change_plan.migrations import vm
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
 

@@ -13,8 +13,8 @@ from planner import __version__
 from planner.change_plan import change_plan
 from planner.core.renaming import without_broken_references
 from planner.documents.build_progress import step_progress
+from planner.engine.schema import MigrationChoices
 from planner.models import Guest, ShareLink, User
-from planner.schema import MigrationChoices
 from planner.services.build_records import mark_tasks_complete
 from planner.services.guests import remove_guest
 from planner.services.plans.saving import create_plan, save_plan

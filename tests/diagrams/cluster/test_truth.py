@@ -13,7 +13,7 @@ from planner.analysis.placement.model import instance_names
 from planner.core.host_ports import physical_port
 from planner.core.paths import path
 from planner.diagrams.cluster.memory_grid import GAPS
-from planner.schema import Certification
+from planner.engine.schema import Certification
 from tests.designs import DESIGNS
 from tests.diagrams.cluster.plans import (
     cables_in,

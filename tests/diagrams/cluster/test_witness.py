@@ -6,7 +6,7 @@ import pytest
 
 from planner.diagrams.cluster.model import CLIENT_NETWORK
 from planner.diagrams.cluster.stores import WITNESS_ID
-from planner.schema import Quorum, Witness
+from planner.engine.schema import Quorum, Witness
 from tests.diagrams.cluster.plans import ends, frame, having, parts, svg_of
 from tests.documents.corpus import plan_named
 from tests.support.faults import WITNESS, cluster_with

@@ -9,7 +9,7 @@ from planner.core.plan import VERSIONS, at_least
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.troubleshooting import remedies
 from planner.documents.content.steps import Commands, instructions, plain_lines
-from planner.schema import Interface, NicTeam, RecoveryGroup, VirtualSan, VmHba
+from planner.engine.schema import Interface, NicTeam, RecoveryGroup, VirtualSan, VmHba
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES, example
 

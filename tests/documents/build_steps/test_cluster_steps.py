@@ -9,7 +9,7 @@ from planner.documents.build_steps.data_file import data_file
 from planner.documents.build_steps.script_files import script_text
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.build_steps.step_list import step_data
-from planner.schema import RecoveryGroup
+from planner.engine.schema import RecoveryGroup
 from tests.documents.build_steps.plans import by_key, of_version, read
 from tests.documents.build_steps.test_scripts import cmdlets
 from tests.documents.corpus import for_every_plan, plan_named, random_answers

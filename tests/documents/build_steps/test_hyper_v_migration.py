@@ -8,7 +8,7 @@ from planner.change_plan import change_plan
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.step_list import step_data
 from planner.documents.content.steps import Checklist
-from planner.schema import MigrationChoices, OldHost, Processor
+from planner.engine.schema import MigrationChoices, OldHost, Processor
 from tests.documents.build_steps.plans import by_key, printed
 from tests.documents.corpus import plan_named
 

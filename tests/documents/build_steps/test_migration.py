@@ -4,7 +4,7 @@ import pytest
 
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.script_folder import script_folder
-from planner.schema import MigrationChoices, RecoveryGroup, VmSource
+from planner.engine.schema import MigrationChoices, RecoveryGroup, VmSource
 from tests.documents.build_steps.plans import by_key, printed, read
 
 NEW = read("iscsi-6node-2022")

@@ -11,7 +11,7 @@ from planner.documents.build_steps.data_file import hyper_v_data, smb_gbps
 from planner.documents.chapters.build_steps import stages
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.content.steps import StepBlock
-from planner.schema import Vm, VmNic
+from planner.engine.schema import Vm, VmNic
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import by_key, of_version, printed, read, remedy
 from tests.documents.build_steps.test_safe_steps import iscsi_plan, with_partner

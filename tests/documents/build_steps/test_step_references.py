@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.schema import Vm, VmDisk
+from planner.engine.schema import Vm, VmDisk
 from tests.documents.build_steps.plans import by_key, listed, of_version, read
 
 PLAN = read("iscsi-6node-2022")

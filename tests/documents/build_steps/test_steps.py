@@ -10,7 +10,7 @@ from planner.documents.build_steps import steps
 from planner.documents.build_steps.data_file import plan_data
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.prerequisites import prerequisites
-from planner.schema import Drive, Processor
+from planner.engine.schema import Drive, Processor
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import (
     NAMES,

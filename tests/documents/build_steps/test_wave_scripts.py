@@ -13,7 +13,7 @@ from planner.documents.build_zip import pack
 from planner.documents.change_steps import way_back_steps
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.work import work_stages
-from planner.schema.migration import VmSource
+from planner.engine.schema.migration import VmSource
 from tests.change_plan.test_move_defaults import new_servers
 from tests.documents.replacements import REPLACEMENTS, replacement
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts

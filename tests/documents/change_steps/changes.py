@@ -13,7 +13,7 @@ from planner.designer.planned_changes import (
     replace_servers,
     upgrade_windows,
 )
-from planner.schema import Witness
+from planner.engine.schema import Witness
 from tests.support.running import running_cluster
 
 SERVER = "Fabrikam R2, Intel, 2 x 16 cores, 384 GB"

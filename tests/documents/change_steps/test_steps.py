@@ -14,7 +14,7 @@ from planner.documents.build_steps import steps
 from planner.documents.change_steps import task_steps, way_back_steps
 from planner.documents.change_steps.procedures import PROCEDURES
 from planner.documents.content.steps import plain_lines
-from planner.schema import Switch
+from planner.engine.schema import Switch
 from tests.documents.build_steps.printed_commands import exists, printed_cmdlets
 from tests.documents.change_steps.changes import CHANGES, change, sound
 from tests.support.blanks import blank_values

@@ -8,7 +8,7 @@ import docx
 import openpyxl
 from docx.oxml.ns import qn
 
-from planner.schema.fields import printable_text
+from planner.engine.schema.fields import printable_text
 
 PIXEL = bytes.fromhex(
     "89504e470d0a1a0a0000000d4948445200000001000000010806000000"

@@ -17,7 +17,7 @@ from planner.documents.proposal.english.headroom import capacity, chart_rows
 from planner.documents.proposal.english.solution import solution
 from planner.documents.proposal.english.total_outages import total_outages
 from planner.documents.proposal.preparation import prepare, remarks
-from planner.schema import Requirement
+from planner.engine.schema import Requirement
 from tests.support.offers import TODAY, offer_for
 
 ONE_CARD = {"cards": {"Card 1": "2 x 25"}}

@@ -11,10 +11,10 @@ from planner.designer.quick_start import quick_start
 from planner.documents.deal.needs import needed_purchases
 from planner.documents.proposal.change_effects import Impact, failure_changes
 from planner.documents.proposal.english.solution import solution
+from planner.engine.schema import MaintenanceWindow, OwnWork
 from planner.offers.clauses import Clause
 from planner.offers.schema import Offer, Option, Price
 from planner.recommendation import recommend
-from planner.schema import MaintenanceWindow, OwnWork
 from planner.services.offers.quantities import with_change
 from tests.documents.proposal.test_promises import text_of
 from tests.documents.proposal.test_running_cluster import improved, prepared, today

@@ -12,7 +12,7 @@ from planner.documents.content.blocks import Bullets, Table
 from planner.documents.proposal.english.task_phrases import describe_effect
 from planner.documents.proposal.preparation import document, prepare
 from planner.documents.proposal.work_periods import work_periods
-from planner.schema import MigrationChoices
+from planner.engine.schema import MigrationChoices
 from planner.services.offers.page_content import ProposalContent
 from tests.documents.proposal.reading import plain
 from tests.documents.proposal.test_migration_tasks import SATURDAYS, moving, rows_of

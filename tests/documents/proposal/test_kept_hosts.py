@@ -18,10 +18,10 @@ from planner.documents.proposal.english.kept_hosts import task_notes
 from planner.documents.proposal.english.licenses import FULLER_HOSTS
 from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.preparation import remarks
+from planner.engine.schema import TaskEdit
 from planner.offers.clauses import Clause
 from planner.offers.phases import PHASES
 from planner.offers.schema import Migration, MoveWave, Offer, Scope
-from planner.schema import TaskEdit
 from planner.vmware.listed_waves import listed_waves
 from tests.change_plan.migrations import with_work
 from tests.documents.proposal.test_own_tasks import client_page

@@ -15,11 +15,11 @@ from planner.documents.proposal.dated_work import with_dated_phases
 from planner.documents.proposal.english.migration import migration
 from planner.documents.proposal.preparation import prepare, remarks
 from planner.documents.proposal.proposal import earliest_dates, with_schedule
+from planner.engine.schema import Application, MaintenanceWindow, MigrationChoices, OldHost, OwnWork
 from planner.offers import offer_json
 from planner.offers.clauses import Clause
 from planner.offers.clusters import plan_of_clusters
 from planner.offers.schema import Migration, MoveWave, Offer, Phase, Scope
-from planner.schema import Application, MaintenanceWindow, MigrationChoices, OldHost, OwnWork
 from tests.change_plan.migrations import vm
 from tests.documents.proposal.reading import word_text
 from tests.documents.proposal.test_own_tasks import client_page

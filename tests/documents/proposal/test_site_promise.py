@@ -7,7 +7,7 @@ import pytest
 from planner.core.paths import replace_at
 from planner.documents.proposal.failures import open_places, site_failure
 from planner.documents.proposal.preparation import prepare
-from planner.schema import RecoveryGroup, Requirement, StorageArray, Witness
+from planner.engine.schema import RecoveryGroup, Requirement, StorageArray, Witness
 from tests.documents.conftest import example
 from tests.documents.proposal.test_promises import INFO, sections, text_of
 from tests.support.offers import offer_for

@@ -2,6 +2,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.schema import CapacityPolicy, Cluster, ClusterProperties, DynamicMemory
 from planner.rules import RULES, Problem, Unknown
 from planner.rules.checks.capacity.capacity import (
     anti_affinity_beyond_nodes,
@@ -13,7 +14,6 @@ from planner.rules.checks.capacity.capacity import (
     vm_fits_lost_nodes_only,
     vm_larger_than_any_node,
 )
-from planner.schema import CapacityPolicy, Cluster, ClusterProperties, DynamicMemory
 from tests.support.builders import a_node, a_plan, a_vm
 
 

@@ -1,5 +1,5 @@
+from planner.engine.schema import CapacityPolicy, Cluster, ClusterProperties
 from planner.rules import RULES
-from planner.schema import CapacityPolicy, Cluster, ClusterProperties
 from tests.support.builders import a_node, a_plan, a_vm
 
 

@@ -1,5 +1,6 @@
 import pytest
 
+from planner.engine.schema import Cluster, Directory, DomainController, Host
 from planner.rules import RULES, Problem
 from planner.rules.checks.identity.directory import (
     cold_start_without_domain_controller,
@@ -8,7 +9,6 @@ from planner.rules.checks.identity.directory import (
     no_such_functional_level,
     prestaged_without_domain,
 )
-from planner.schema import Cluster, Directory, DomainController, Host
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, a_vm_nic
 
 

@@ -1,5 +1,6 @@
 import pytest
 
+from planner.engine.schema import Cluster, ClusterAddress, Directory
 from planner.rules import RULES, Problem, Unknown, check
 from planner.rules.checks.identity.identity import (
     client_network_without_cluster_address,
@@ -7,7 +8,6 @@ from planner.rules.checks.identity.identity import (
     name_refused,
     single_label_domain,
 )
-from planner.schema import Cluster, ClusterAddress, Directory
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, an_interface
 
 

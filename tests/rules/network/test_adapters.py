@@ -2,6 +2,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.schema import LiveMigration, NicTeam, VirtualSwitch
 from planner.rules import RULES, Problem, Unknown
 from planner.rules.checks.network.adapters import (
     no_uplink,
@@ -10,7 +11,6 @@ from planner.rules.checks.network.adapters import (
     slow_live_migration_link,
     unlike_links,
 )
-from planner.schema import LiveMigration, NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface
 
 HV01 = "nodes/HV01"

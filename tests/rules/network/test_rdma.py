@@ -1,5 +1,6 @@
 import pytest
 
+from planner.engine.schema import NicTeam, VirtualSwitch
 from planner.rules import RULES, Problem, Unknown
 from planner.rules.checks.network.rdma import (
     infiniband_below_virtual_switch,
@@ -8,7 +9,6 @@ from planner.rules.checks.network.rdma import (
     taken_nic,
     untagged_roce,
 )
-from planner.schema import NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_switch, an_interface
 
 NIC1 = "nodes/HV01/nics/NIC1"

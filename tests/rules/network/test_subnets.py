@@ -2,6 +2,7 @@ from ipaddress import ip_network
 
 import pytest
 
+from planner.engine.schema import ArrayPort, Cluster, ClusterAddress, Storage, StorageArray
 from planner.rules import RULES, Problem, Unknown
 from planner.rules.checks.network.subnets import (
     cluster_address_outside,
@@ -10,7 +11,6 @@ from planner.rules.checks.network.subnets import (
     too_few_addresses,
     usable_addresses,
 )
-from planner.schema import ArrayPort, Cluster, ClusterAddress, Storage, StorageArray
 from tests.support.builders import a_network, a_node, a_plan, an_interface
 
 

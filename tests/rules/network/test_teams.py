@@ -2,6 +2,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.schema import NicTeam, VirtualSwitch
 from planner.rules import Problem, Unknown
 from planner.rules.checks.network.teams import (
     lbfo_below_virtual_switch,
@@ -9,7 +10,6 @@ from planner.rules.checks.network.teams import (
     unlike_lbfo_members,
     unlike_set_members,
 )
-from planner.schema import NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface
 
 T1 = "teams/T1"

@@ -1,5 +1,6 @@
 import pytest
 
+from planner.engine.schema import Certification
 from planner.rules import Problem, Unknown
 from planner.rules.checks.nodes.certification import (
     certified_for_another_version,
@@ -7,7 +8,6 @@ from planner.rules.checks.nodes.certification import (
     not_certified,
     not_looked_up,
 )
-from planner.schema import Certification
 from tests.support.builders import a_nic, a_node, a_plan, an_array, an_hba, certified, storage
 
 NODE = "nodes/HV01"

@@ -1,5 +1,6 @@
 import pytest
 
+from planner.engine.schema import Directory, Operations
 from planner.rules import RULES, Problem, Unknown
 from planner.rules.checks.operations.operations import (
     cluster_aware_updating_across_domains,
@@ -9,7 +10,6 @@ from planner.rules.checks.operations.operations import (
     no_backup,
     no_update_source,
 )
-from planner.schema import Directory, Operations
 from tests.support.builders import a_node, a_plan, a_vm, a_volume, storage
 
 

@@ -1,5 +1,6 @@
 import pytest
 
+from planner.engine.schema import Site, SiteLink
 from planner.rules import RULES, Problem, Unknown
 from planner.rules.checks.quorum.sites import (
     addresses_lost_with_one_site,
@@ -8,7 +9,6 @@ from planner.rules.checks.quorum.sites import (
     replica_too_far_away,
     thin_line,
 )
-from planner.schema import Site, SiteLink
 from tests.support.builders import (
     a_network,
     a_node,

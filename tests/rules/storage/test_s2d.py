@@ -1,5 +1,6 @@
 import pytest
 
+from planner.engine.schema import Drive
 from planner.rules import Problem, Unknown
 from planner.rules.checks.network.adapters import unlike_names
 from planner.rules.checks.network.network import node_off_network
@@ -10,7 +11,6 @@ from planner.rules.checks.storage.s2d import (
     too_few_drives,
 )
 from planner.rules.checks.storage.volumes import refs_beside_spaces_direct
-from planner.schema import Drive
 from tests.support.builders import (
     a_network,
     a_nic,

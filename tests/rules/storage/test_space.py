@@ -1,5 +1,6 @@
 import pytest
 
+from planner.engine.schema import CapacityPolicy
 from planner.rules import Problem, Unknown
 from planner.rules.checks.storage.space import (
     fixed_disks_beyond_volume,
@@ -7,7 +8,6 @@ from planner.rules.checks.storage.space import (
     volume_overfull,
     volume_without_reserve,
 )
-from planner.schema import CapacityPolicy
 from tests.support.builders import a_plan, a_vm, a_vm_disk, a_volume, an_array, storage
 
 CSV01 = "storage/volumes/CSV01"

@@ -1,5 +1,6 @@
 import pytest
 
+from planner.engine.schema import ArrayPort
 from planner.rules import RULES, Problem, Unknown
 from planner.rules.checks.storage.storage import (
     array_too_small,
@@ -9,7 +10,6 @@ from planner.rules.checks.storage.storage import (
     single_controller,
     too_few_registrations,
 )
-from planner.schema import ArrayPort
 from tests.support.builders import a_node, a_plan, a_volume, an_array, storage
 
 SAN = "storage/arrays/SAN01"

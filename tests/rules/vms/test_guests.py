@@ -1,5 +1,6 @@
 import pytest
 
+from planner.engine.schema import VirtualSwitch
 from planner.rules import RULES, Problem, Unknown
 from planner.rules.checks.vms.guests import (
     dedicated_nic_missing,
@@ -7,7 +8,6 @@ from planner.rules.checks.vms.guests import (
     unknown_vlan,
     virtual_fibre_channel_without_hba,
 )
-from planner.schema import VirtualSwitch
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -2,6 +2,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.schema import DynamicMemory
 from planner.rules import RULES, Problem, Unknown, check
 from planner.rules.checks.vms.vms import (
     guest_too_old_for_generation_2,
@@ -11,7 +12,6 @@ from planner.rules.checks.vms.vms import (
     too_much_memory,
     wait_for_each_other,
 )
-from planner.schema import DynamicMemory
 from tests.support.builders import a_node, a_plan, a_vm
 
 VM01 = "vms/VM01"

@@ -10,7 +10,7 @@ from lxml.html import fromstring
 
 from planner.analysis.failures import components_of
 from planner.analysis.failures.components import KINDS
-from planner.schema import LiveMigration, Quorum, RecoveryGroup, Site, Witness
+from planner.engine.schema import LiveMigration, Quorum, RecoveryGroup, Site, Witness
 from planner.services.plans.saving import create_plan
 from planner.web.failure_selection import GROUPS
 from tests.support.builders import (

@@ -13,7 +13,7 @@ from planner.designer.questions.answers import default_answers
 from planner.designer.stages.vms import vm_row
 from planner.documents.chapters.failures import worst_case
 from planner.documents.chapters.node_drain import failure_during_drain
-from planner.schema import Quorum, Witness
+from planner.engine.schema import Quorum, Witness
 from planner.web.analysis.capacity import placement_context
 from planner.web.analysis.failure_summary import explanation
 from tests.support.builders import a_vm, example

@@ -5,7 +5,7 @@ import re
 import pytest
 from django.urls import reverse
 
-from planner.schema import CapacityPolicy
+from planner.engine.schema import CapacityPolicy
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan, a_vm
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from planner import plan_json
-from planner.schema import Client
+from planner.engine.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan

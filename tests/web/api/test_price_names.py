@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.schema import Storage, StorageArray
+from planner.engine.schema import Storage, StorageArray
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan
 

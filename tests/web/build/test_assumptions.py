@@ -8,8 +8,8 @@ from django.urls import reverse
 from planner.core.assumptions import assumed_places
 from planner.designer.answering import derive
 from planner.designer.reasons import REASONS
+from planner.engine.schema import Assumption, Client
 from planner.models import Membership
-from planner.schema import Assumption, Client
 from planner.services.plans.saving import create_plan, save_plan
 from planner.web.findings.fix_links import PlanLinks
 from tests.sizing.answer_sets import THREE_NODES

@@ -17,9 +17,9 @@ from django.utils import timezone
 
 from planner.core.limits import MAX_PRINT_VIEW_VMS
 from planner.documents.optional_chapters import CHAPTERS, PARTS
+from planner.engine.schema import Vm
 from planner.models import Export, Membership, User
 from planner.models.documents import document_storage
-from planner.schema import Vm
 from planner.services import jobs
 from planner.services.documents import exports
 from planner.services.documents.production import revision_content

@@ -11,7 +11,7 @@ from planner.documents.acceptance.rounds import acceptance_rounds
 from planner.documents.build_progress import acceptance_progress, all_tasks
 from planner.documents.chapters.build_record import build_record
 from planner.documents.content.document_info import Attempt, DocumentInfo
-from planner.schema import Witness
+from planner.engine.schema import Witness
 from planner.services.build_records import attempts, mark_tasks_complete
 from planner.services.clients.client_choice import ClientChange
 from planner.services.documents.metadata import document_info

@@ -12,8 +12,8 @@ from planner.documents.build_progress import all_tasks
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.guided_steps import is_wave
 from planner.documents.html import document_html
+from planner.engine.schema import StepNote
 from planner.models import StepRecord
-from planner.schema import StepNote
 from planner.services.plans.today import create_project
 from tests.second_week import projects
 from tests.support.jobs import complete_steps, job_at, main_text, open_page

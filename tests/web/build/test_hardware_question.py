@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from planner.core.hardware import model_of
 from planner.designer.answering import derive
-from planner.schema import Certification, Processor
+from planner.engine.schema import Certification, Processor
 from planner.services import library
 from planner.services.plans.saving import create_plan, save_plan
 from planner.web.findings.question_list import hardware_questions

@@ -6,8 +6,8 @@ import pytest
 from django.urls import reverse
 
 from planner.documents.build_progress import all_tasks
-from planner.schema import Client, OwnStep, OwnWork, StepNote
-from planner.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
+from planner.engine.schema import Client, OwnStep, OwnWork, StepNote
+from planner.engine.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from planner.services.plans.saving import create_plan
 from planner.web.plans.templates import TemplateForm
 from tests.support.builders import example

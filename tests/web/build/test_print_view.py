@@ -11,8 +11,8 @@ from planner.core.limits import MAX_PRINT_VIEW_VMS, MAX_PRINT_VIEW_VOLUMES
 from planner.documents.html import document_html
 from planner.documents.optional_chapters import CHAPTERS
 from planner.documents.printing import build_plan_document
+from planner.engine.schema import Storage, Vm, Volume
 from planner.models import Export
-from planner.schema import Storage, Vm, Volume
 from planner.services.documents.production import revision_content
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan, example

@@ -12,8 +12,8 @@ from openpyxl import load_workbook
 from clusterwright import quick_start
 from planner import plan_json
 from planner.core.paths import change_part, with_value
+from planner.engine.schema import FixedWave, MigrationChoices
 from planner.models import StepRecord
-from planner.schema import FixedWave, MigrationChoices
 from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.redaction import client_pattern, redact_team
 from planner.services.plans.saving import create_plan

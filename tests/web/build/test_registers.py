@@ -10,7 +10,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner.documents.registers import register_workbook
-from planner.schema import Client
+from planner.engine.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.clients.client_periods import confirm_same_client
 from planner.services.documents import production

@@ -3,7 +3,7 @@ import re
 import pytest
 from django.urls import reverse
 
-from planner.schema import Host
+from planner.engine.schema import Host
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_nic, a_node, a_plan, example
 from tests.support.pages import form_data

@@ -9,10 +9,10 @@ from planner.change_plan import change_plan
 from planner.core.kept_hosts import existing_hosts, kept_hosts
 from planner.core.ownership import existing_server
 from planner.core.plan import Plan
+from planner.engine.schema import Client
 from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.models import Plan as PlanRow
-from planner.schema import Client
 from planner.services.import_vms import count_vms
 from planner.services.moves import change_settings, stored_move
 from planner.services.plans.saving import create_plan

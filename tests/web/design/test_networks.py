@@ -1,7 +1,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.schema import Switch
+from planner.engine.schema import Switch
 from planner.services.plans.saving import create_plan
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support.builders import a_network, a_nic, a_node, a_plan

@@ -1,7 +1,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.schema import Storage, Volume
+from planner.engine.schema import Storage, Volume
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan, example
 from tests.support.pages import form_data

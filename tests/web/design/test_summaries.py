@@ -12,8 +12,8 @@ from planner.analysis.capacity.storage_pool import pool_space
 from planner.analysis.capacity.usable_storage import usable_storage_gib
 from planner.core.formatting import storage_size
 from planner.diagrams.cluster import DrawingOptions, draw_cluster, page_svg
+from planner.engine.schema import Quorum, Witness
 from planner.models import Membership
-from planner.schema import Quorum, Witness
 from planner.services.plans.saving import create_plan
 from planner.web.design.summaries import cluster, networks, servers, storage
 from planner.web.grid.section import tab_or_404

@@ -11,8 +11,8 @@ from django.urls import reverse
 
 from planner.core.assumptions import assumed_places
 from planner.designer.answering import derive
+from planner.engine.schema import Assumption
 from planner.models import Membership, Plan as PlanRow
-from planner.schema import Assumption
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.grid.sections import PLAN_SECTIONS

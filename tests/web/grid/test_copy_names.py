@@ -7,8 +7,8 @@ from django.urls import reverse
 
 from planner.analysis.several_clusters import addresses_used_twice
 from planner.designer.quick_start import quick_start
+from planner.engine.schema import Cluster, Storage, StorageArray, Switch
 from planner.models import LibraryEntry, Plan as PlanRow
-from planner.schema import Cluster, Storage, StorageArray, Switch
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan, a_vm
 from tests.support.pages import form_data

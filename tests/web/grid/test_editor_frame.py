@@ -7,7 +7,7 @@ import pytest
 from django.urls import reverse
 from django.utils.html import strip_tags
 
-from planner.schema import Site, Vm
+from planner.engine.schema import Site, Vm
 from planner.services.plans.saving import create_plan
 from planner.web.forms.field_groups import FieldGroup, arrange_fields
 from planner.web.navigation import DETAILS

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.schema import Vm, Volume
+from planner.engine.schema import Vm, Volume
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.design.editor_results import MAX_VM_ROWS

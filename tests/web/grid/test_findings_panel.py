@@ -12,8 +12,8 @@ from django.urls import reverse
 from django.utils.html import escape
 
 from planner import rules
+from planner.engine.schema import AcceptedFinding, CapacityPolicy
 from planner.models import Membership, Plan as PlanRow
-from planner.schema import AcceptedFinding, CapacityPolicy
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.grid.section_page import MEMORY_RULES, QUESTIONS_SHOWN

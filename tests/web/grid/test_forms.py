@@ -13,7 +13,7 @@ from planner.core.plan import Plan
 from planner.core.structure import field_annotations, part_of
 from planner.core.subject_labels import position_text
 from planner.core.typed_addresses import read_subnet
-from planner.schema import (
+from planner.engine.schema import (
     AcceptedFinding,
     Assumption,
     Certification,
@@ -37,7 +37,7 @@ from planner.schema import (
     VmSource,
     Volume,
 )
-from planner.schema.fields import normalize_address
+from planner.engine.schema.fields import normalize_address
 from planner.web.forms.field_factory import LONGEST_LINE
 from planner.web.forms.fields import (
     read_list,

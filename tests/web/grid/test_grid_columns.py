@@ -4,8 +4,8 @@ import re
 
 import pytest
 
+from planner.engine.schema import Processor
 from planner.models import Plan as PlanRow
-from planner.schema import Processor
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.grid.sections import PLAN_SECTIONS

@@ -5,8 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.core.kept_hosts import existing_hosts
-from planner.models import Plan as PlanRow
-from planner.schema import (
+from planner.engine.schema import (
     AcceptedFinding,
     ArrayPort,
     Certification,
@@ -22,6 +21,7 @@ from planner.schema import (
     VmNic,
     Volume,
 )
+from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.web.grid import grid, page_grid
 from planner.web.grid.list_actions import copy_network_layout, fill_down, with_copies

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.schema import Certification
+from planner.engine.schema import Certification
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_nic, a_node, a_plan
 from tests.support.pages import form_data, tab_url

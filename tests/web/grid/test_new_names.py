@@ -6,7 +6,7 @@ import re
 import pytest
 from django.urls import reverse
 
-from planner.schema import Site, Switch, Vm
+from planner.engine.schema import Site, Switch, Vm
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm
 from tests.support.pages import form_data, tab_url

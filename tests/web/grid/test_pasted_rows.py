@@ -6,8 +6,8 @@ Headers are recognized in English, German and French.
 import pytest
 from django.http import QueryDict
 
+from planner.engine.schema import Storage, VmDisk, Volume
 from planner.models import Plan as PlanRow
-from planner.schema import Storage, VmDisk, Volume
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.grid import lists, storage_lists

@@ -9,8 +9,8 @@ from django.test import Client
 from django.urls import reverse
 
 from planner import plan_json
+from planner.engine.schema import AcceptedFinding, ClusterAddress, Network
 from planner.models import Membership, Plan as PlanRow, User
-from planner.schema import AcceptedFinding, ClusterAddress, Network
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import plan_of, snapshot
 from planner.web.grid.sections import PLAN_SECTIONS

@@ -9,8 +9,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.designer.quick_start import quick_start
+from planner.engine.schema import MaintenanceWindow, MigrationChoices
 from planner.models import Project
-from planner.schema import MaintenanceWindow, MigrationChoices
 from planner.services import approval, sharing
 from planner.services.client_replies import NewReply, save_reply
 from planner.services.offers.first_offer import create_first_offer

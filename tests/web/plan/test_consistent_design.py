@@ -9,8 +9,8 @@ from clusterwright import quick_start
 from planner.analysis.failures import Component, simulate_failure
 from planner.analysis.recovery import recovery_groups
 from planner.core.paths import with_value
+from planner.engine.schema import RecoveryGroup
 from planner.rules import check
-from planner.schema import RecoveryGroup
 from planner.web.analysis.failure_outcome import _describe_quorum
 from planner.web.findings.fix_links import PlanLinks
 from tests.support.jobs import job_at, open_page

@@ -14,8 +14,8 @@ from planner.designer.answering import derive
 from planner.designer.questions.answers import Answers
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
+from planner.engine.schema import CapacityPolicy, Certification, Storage
 from planner.models import Guest, Membership
-from planner.schema import CapacityPolicy, Certification, Storage
 from planner.services.approval import request_review
 from planner.services.comments import start_thread
 from planner.services.plans.saving import create_plan

@@ -9,8 +9,8 @@ from django.contrib.sessions.models import Session
 from django.utils import timezone
 
 from planner import plan_json, rules
+from planner.engine.schema import Observation
 from planner.models import Event, Export, Membership, ShareLink
-from planner.schema import Observation
 from planner.services import jobs, sharing
 from planner.services.documents import exports
 from planner.services.link_passwords import LOCKOUT, MAX_WRONG_PASSWORDS

@@ -11,8 +11,8 @@ from planner.core.paths import with_value
 from planner.core.plan_templates import for_other_clients
 from planner.designer.answering import answers_of
 from planner.designer.quick_start import quick_start
+from planner.engine.schema import OwnStep, OwnWork
 from planner.models import LibraryEntry, Plan as PlanRow
-from planner.schema import OwnStep, OwnWork
 from planner.services import library
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan

@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from planner.core.formatting import date
 from planner.documents.proposal.english.prices import price_sheet
-from planner.schema import MigrationChoices
+from planner.engine.schema import MigrationChoices
 from planner.services.plans.saving import create_plan, save_plan
 from tests.documents.proposal.reading import plain
 from tests.documents.proposal.test_promises import text_of

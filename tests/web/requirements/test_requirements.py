@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 
 from planner.core.formatting import gib
-from planner.schema import VmDisk
+from planner.engine.schema import VmDisk
 from planner.services.plans.saving import create_plan
 from tests.documents.proposal.reading import Html
 from tests.support.builders import a_node, a_plan, a_vm, example

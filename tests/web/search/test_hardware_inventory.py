@@ -5,7 +5,7 @@ import io
 
 import pytest
 
-from planner.schema import Certification, Storage, StorageArray
+from planner.engine.schema import Certification, Storage, StorageArray
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_hba, an_interface
 

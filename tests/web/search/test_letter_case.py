@@ -3,8 +3,8 @@
 import pytest
 from django.db.models import QuerySet
 
+from planner.engine.schema import Client
 from planner.models import Plan as PlanRow, User
-from planner.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.audit import activities
 from planner.services.plans.saving import create_plan

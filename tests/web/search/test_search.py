@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.schema import Client, Vm
 from planner.models import Plan as PlanRow, SearchTerm
-from planner.schema import Client, Vm
 from planner.services.plans import searchable
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.searchable import write_missing_terms

@@ -5,8 +5,8 @@ import io
 
 import pytest
 
+from planner.engine.schema import Client
 from planner.models import Event
-from planner.schema import Client
 from planner.services import audit
 from planner.services.audit_verification import first_broken_event
 from planner.services.link_visits import count_view

@@ -3,8 +3,8 @@
 import pytest
 
 from planner.core.client_names import normalize_client_name
+from planner.engine.schema import Client
 from planner.models import Guest, Plan as PlanRow
-from planner.schema import Client
 from planner.services.clients import clients
 from planner.services.plans import recycle_bin
 from planner.services.plans.saving import create_plan

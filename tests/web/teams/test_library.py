@@ -12,8 +12,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.core.hardware import model_of
+from planner.engine.schema import Certification, Processor
 from planner.models import Event, Guest, LibraryEntry, Membership
-from planner.schema import Certification, Processor
 from planner.services import library
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_nic, a_node, a_plan

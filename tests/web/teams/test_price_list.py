@@ -8,8 +8,8 @@ from django.http import QueryDict
 from django.test import Client
 from django.urls import reverse
 
+from planner.engine.schema import Processor, Storage, StorageArray
 from planner.models import CompanyDetails
-from planner.schema import Processor, Storage, StorageArray
 from planner.services.offer_defaults import new_offer
 from planner.services.prices import price_list
 from planner.web.grid.row_paste import paste_into_row_grid

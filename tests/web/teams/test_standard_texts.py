@@ -4,8 +4,8 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
+from planner.engine.schema import CapacityPolicy
 from planner.models import StandardText
-from planner.schema import CapacityPolicy
 from planner.services.offer_defaults import new_offer
 from tests.support.builders import a_node, a_plan
 from tests.support.pages import form_data

@@ -8,8 +8,8 @@ from django.urls import reverse
 
 from planner import plan_json
 from planner.core.plan_templates import remove_client
+from planner.engine.schema import Cable, Cluster, Interface, NicTeam, Vm, VmNic
 from planner.models import LibraryEntry, Membership, Plan as PlanRow
-from planner.schema import Cable, Cluster, Interface, NicTeam, Vm, VmNic
 from planner.services.plans.saving import create_plan
 from tests.support.builders import EXAMPLES, a_network, a_nic, a_node, a_plan
 from tests.web.wizard.pages import visit

@@ -5,7 +5,7 @@ from datetime import date
 import pytest
 from django.urls import reverse
 
-from planner.schema import ClosedDates, OwnWork
+from planner.engine.schema import ClosedDates, OwnWork
 from planner.services.plans.saving import create_plan
 from planner.web.wizard.work_calendar import WorkCalendar
 from tests.support.kept_hosts import one_kept_host

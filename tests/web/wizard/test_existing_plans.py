@@ -10,9 +10,9 @@ from planner.core.hardware import change_parts
 from planner.core.paths import replace_at
 from planner.core.plan import Plan
 from planner.designer.quick_start import quick_start
+from planner.engine.schema import Vm, VmDisk
 from planner.models import Guest
 from planner.rules import check
-from planner.schema import Vm, VmDisk
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import add_option
 from planner.web.wizard.certification import models_of

@@ -9,8 +9,8 @@ from planner.analysis.placement.model import vm_instances
 from planner.change_plan import change_plan
 from planner.change_plan.states import edited
 from planner.core.rename_detection import apply_renames
+from planner.engine.schema import OwnStep, OwnTask, StepNote, TaskEdit
 from planner.models import Plan as PlanRow, StepRecord
-from planner.schema import OwnStep, OwnTask, StepNote, TaskEdit
 from planner.services.plans.merging import ConflictChoices
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project, update_option

@@ -10,7 +10,7 @@ from planner.core.assumptions import is_assumed
 from planner.core.paths import change_part
 from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import quick_start
-from planner.schema import OwnedLicenses
+from planner.engine.schema import OwnedLicenses
 from tests.support.licenses import ASSURED, cluster, owning, running
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step

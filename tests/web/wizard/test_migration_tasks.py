@@ -12,8 +12,7 @@ from planner.core.formatting import hours
 from planner.core.paths import replace_at, with_value
 from planner.designer.quick_start import quick_start
 from planner.diagrams.cluster.old_hosts import draw_old_hosts
-from planner.models import Membership
-from planner.schema import (
+from planner.engine.schema import (
     FixedWave,
     MaintenanceWindow,
     MigrationChoices,
@@ -21,6 +20,7 @@ from planner.schema import (
     OwnWork,
     VmSource,
 )
+from planner.models import Membership
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project
 from tests.change_plan.replacements import offline_move, waves_of

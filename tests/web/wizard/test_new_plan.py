@@ -8,8 +8,8 @@ from django.urls import reverse
 from planner.core.assumptions import assumed_places
 from planner.core.hardware import model_of
 from planner.designer.quick_start import quick_start
+from planner.engine.schema import Certification, Node, StorageArray
 from planner.models import Membership, Plan as PlanRow, Team
-from planner.schema import Certification, Node, StorageArray
 from planner.services.library import save_hardware_models
 from planner.web.wizard.steps import WITH_QUESTIONS
 from tests.support.builders import a_plan

@@ -5,7 +5,7 @@ from django.urls import reverse
 
 from planner.change_plan import change_plan
 from planner.change_plan.keys import own_key
-from planner.schema import MaintenanceWindow, OwnStep, OwnTask, OwnWork, TaskEdit
+from planner.engine.schema import MaintenanceWindow, OwnStep, OwnTask, OwnWork, TaskEdit
 from planner.services.plans.today import create_project
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_new_cluster import with_new_array

@@ -7,9 +7,9 @@ from django.urls import reverse
 
 from planner.change_plan import change_plan
 from planner.designer.planned_changes import add_node
+from planner.engine.schema import OwnTask, OwnWork, TaskEdit
+from planner.engine.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from planner.models import Membership, Plan as PlanRow, Review
-from planner.schema import OwnTask, OwnWork, TaskEdit
-from planner.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from planner.services.approval import answer_review, approvals, request_review
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project

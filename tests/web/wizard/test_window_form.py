@@ -10,7 +10,7 @@ from django.urls import reverse
 
 import clusterwright
 from planner.change_plan import change_plan
-from planner.schema import ClosedDates, OwnWork
+from planner.engine.schema import ClosedDates, OwnWork
 from planner.services.offers.options import add_option
 from planner.services.plans.today import create_project, plan_change
 from planner.web.wizard.task_forms import OwnTaskForm, TaskEditForm

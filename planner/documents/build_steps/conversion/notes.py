@@ -25,8 +25,8 @@ from planner.documents.build_steps.vm_commands import (
     configure_commands,
 )
 from planner.documents.build_steps.vm_data import vms_by_unusual_setting
+from planner.engine.schema import Vm
 from planner.rules.checks.vms.vms import is_too_old_for_generation_2
-from planner.schema import Vm
 from planner.vm_moves.choices import has_foreign_disks, wanted_methods
 
 SOURCE_VLAN = (

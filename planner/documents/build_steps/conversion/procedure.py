@@ -25,7 +25,7 @@ from planner.documents.build_steps.vm_commands import (
 )
 from planner.documents.build_steps.vms import assign_gpus
 from planner.documents.content.steps import Caution
-from planner.schema.migration import Method
+from planner.engine.schema.migration import Method
 from planner.vm_moves.choices import source_platform, wanted_methods
 from planner.vm_moves.methods import METHODS, converts_disks
 

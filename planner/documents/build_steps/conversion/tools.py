@@ -16,7 +16,7 @@ from planner.documents.build_steps.conversion.notes import (
 )
 from planner.documents.build_steps.model import Step, once
 from planner.documents.content.steps import Caution, Instruction
-from planner.schema.migration import Method
+from planner.engine.schema.migration import Method
 from planner.vm_moves.choices import has_foreign_disks, wanted_methods
 
 TOOL = "the migration tool"

@@ -24,7 +24,7 @@ from planner.documents.build_steps.waves import access
 from planner.documents.change_steps.cabling import new_cables
 from planner.documents.change_steps.transition import RACK, only_node
 from planner.documents.content.steps import Caution, Instruction
-from planner.schema import OldHost
+from planner.engine.schema import OldHost
 from planner.vm_moves.choices import source_platform
 
 RELABEL = "prepare-server"

@@ -20,7 +20,7 @@ from planner.documents.build_steps.temporary_controller import keep_domain_contr
 from planner.documents.build_steps.waves import access, transfer
 from planner.documents.change_steps.transition import RACK
 from planner.documents.content.steps import Caution, Checklist, Instruction
-from planner.schema import OldHost
+from planner.engine.schema import OldHost
 
 FIND_VM = "$vm = Get-VM | Where-Object { $_.Name -eq $name }"
 

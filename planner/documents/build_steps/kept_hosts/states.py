@@ -8,7 +8,7 @@ from planner.change_plan.work import BuildCluster
 from planner.core.kept_hosts import existing_hosts
 from planner.core.plan import Plan
 from planner.documents.build_steps.model import Step
-from planner.schema import Node
+from planner.engine.schema import Node
 from planner.vm_moves.choices import choices_of
 
 

@@ -7,7 +7,7 @@ from planner.core.formatting import and_list, gbps
 from planner.core.grouping import by_key
 from planner.core.host_ports import physical_port, ports
 from planner.documents.proposal.english.words import count_with_noun
-from planner.schema import Nic, Node
+from planner.engine.schema import Nic, Node
 
 HBA_TYPES = {"fibre_channel": "Fibre Channel", "fcoe": "FCoE", "sas": "SAS", "iscsi": "iSCSI"}
 SPREAD = "Each type of network port is spread across separate cards"

@@ -26,11 +26,11 @@ from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failure_lines import FailureLine
 from planner.documents.proposal.failures import SUBJECTS, outcome_of
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.schema import Requirement
 from planner.offers.clauses import Clause
 from planner.offers.schema import Goal
 from planner.offers.stored_texts import clause_of
 from planner.rules import Level
-from planner.schema import Requirement
 
 # Explanations for client requirements that no simulated failure covers, by measure and whether it
 # is met.

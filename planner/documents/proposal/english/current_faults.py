@@ -11,9 +11,9 @@ from planner.documents.proposal.fault_outcomes import (
     fault_outcomes,
     repair_tasks,
 )
+from planner.engine.schema import Observation
 from planner.offers.published import FaultOutcome
 from planner.recommendation.headline import needs_offline_witness
-from planner.schema import Observation
 
 
 def fault_warnings(plan: Plan) -> Iterator[tuple[str, str]]:

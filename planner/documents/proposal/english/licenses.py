@@ -17,6 +17,7 @@ from planner.core.labels import system_name
 from planner.core.plan import Plan
 from planner.documents.deal.covers import is_priced
 from planner.documents.deal.kinds import WINDOWS_SERVER_CALS
+from planner.engine.schema import OwnedLicenses
 from planner.offers.clusters import clusters_of
 from planner.offers.license_materials import license_name
 from planner.offers.licenses import (
@@ -26,7 +27,6 @@ from planner.offers.licenses import (
     may_have_upgrade_rights,
 )
 from planner.offers.schema import Offer
-from planner.schema import OwnedLicenses
 
 KINDS = {
     "oem": "OEM licenses",

@@ -11,7 +11,7 @@ from planner.core.plan import Plan
 from planner.documents.proposal.change_effects import ARRAYS, SERVERS
 from planner.documents.proposal.change_scope import Measure, measures
 from planner.documents.proposal.english.words import count_with_noun, number, sentence
-from planner.schema import Node
+from planner.engine.schema import Node
 
 MAX_NAMED = 5  # measures in one sentence
 CONFIGURATION = "configuration changes"

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from planner.core.paths import find_value, names_in
 from planner.core.plan import Plan
-from planner.schema import Observation
-from planner.schema.health import FaultKind
+from planner.engine.schema import Observation
+from planner.engine.schema.health import FaultKind
 
 Key = tuple[FaultKind, str]  # with the casefolded subject
 

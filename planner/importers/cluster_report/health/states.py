@@ -4,9 +4,9 @@ Pending and unknown states are left out, because they are neither a fault nor a 
 """
 
 from planner.core.health import TEXTS
+from planner.engine.schema.health import FaultKind
 from planner.importers.cluster_report.reading import Reading, RemarkKind
 from planner.importers.cluster_report.report import Values
-from planner.schema.health import FaultKind
 
 States = dict[str | int, bool]
 

@@ -20,9 +20,9 @@ from planner.core.host_ports import host_networks, is_direct, uses_weights
 from planner.core.labels import version_name
 from planner.core.paths import path
 from planner.core.plan import Plan, at_least
+from planner.engine.schema import Nic, Node
 from planner.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.rules.facts import source
-from planner.schema import Nic, Node
 
 SETUP = "network_setup"
 

@@ -24,9 +24,9 @@ from planner.core.known_hardware.processors import (
 from planner.core.known_hardware.tables import VENDOR_NAMES, KnownAdapter
 from planner.core.paths import path
 from planner.core.plan import Plan
+from planner.engine.schema import Nic, Node
 from planner.rules.base import Level, Problem, Unknown, rule
 from planner.rules.facts import source
-from planner.schema import Nic, Node
 
 
 def _known_nics(plan: Plan) -> Iterator[tuple[Node, Nic, KnownAdapter]]:

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 
 from planner.core.guessed_hardware import Topic, guessed_hardware
 from planner.core.plan import Plan
+from planner.engine.schema import Node, StorageArray, Switch
 from planner.rules.base import Level, Unknown, rule
 from planner.rules.facts import source
-from planner.schema import Node, StorageArray, Switch
 
 
 def _is_ownership_set(*devices: Node | StorageArray | Switch) -> bool:

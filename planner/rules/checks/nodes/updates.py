@@ -12,12 +12,12 @@ from planner.core.grouping import by_key
 from planner.core.paths import path
 from planner.core.plan import Plan
 from planner.core.update_level import Update, parse_update_level
+from planner.engine.schema import Node
+from planner.engine.schema.fields import Version
 from planner.rules.base import Level, Problem, Unknown, rule, since
 from planner.rules.facts import source
 from planner.rules.queries.installation_media import has_many_core_epyc, needed_media
 from planner.rules.queries.storage import uses_s2d
-from planner.schema import Node
-from planner.schema.fields import Version
 
 INSIDE_VMS = re.compile(r"\b(?:agents?|guests?|in(?:side)? (?:the |each )?vms?)\b", re.IGNORECASE)
 

@@ -9,9 +9,9 @@ from planner.core.health import KINDS, MINOR_KINDS, TEXTS, current_faults, descr
 from planner.core.labels import choices
 from planner.core.paths import find_part
 from planner.core.plan import Plan
+from planner.engine.schema.health import FaultKind
 from planner.rules.base import Level, Problem, rule
 from planner.rules.facts import source
-from planner.schema.health import FaultKind
 
 REASONS: dict[FaultKind, str] = {
     "volume_offline": "The VMs on an offline volume cannot run.",

@@ -10,10 +10,10 @@ from planner.core.paths import path
 from planner.core.plan import Plan, at_least
 from planner.core.rooms import node_sites
 from planner.core.vms import volumes_of
+from planner.engine.schema import Vm
+from planner.engine.schema.fields import same_name
 from planner.rules.base import Level, Problem, Unknown, rule, until
 from planner.rules.facts import source
-from planner.schema import Vm
-from planner.schema.fields import same_name
 
 STANDARD_GIB = 2048  # OS-09
 LONG_COPY_HOURS = 7 * 24  # REC-12

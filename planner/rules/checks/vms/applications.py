@@ -21,12 +21,12 @@ from planner.core.vms import (
     vms_with_dynamic_memory,
     volumes_of,
 )
+from planner.engine.schema import VmDisk
 from planner.rules.base import Level, Problem, Unknown, rule, since, vm_subject
 from planner.rules.checks.vms.owners import are_kept_apart
 from planner.rules.facts import source
 from planner.rules.node_differences import several_nodes
 from planner.rules.queries.backup import backs_up_inside_guests
-from planner.schema import VmDisk
 
 # These words in a disk's name count only in a VM that is known to be part of a guest cluster.
 CLUSTER_DISK = re.compile(rf"{VHD_SET.pattern}|shared|cluster|csv|vhds", re.IGNORECASE)

@@ -9,10 +9,10 @@ from planner.core.host_devices import has_gpu, uses_gpu_partition, vms_with_gpu
 from planner.core.labels import system_name
 from planner.core.paths import path
 from planner.core.plan import Plan, at_least
+from planner.engine.schema import Node, Vm
 from planner.rules.base import Level, Problem, Unknown, rule, since, vm_subject
 from planner.rules.facts import source
 from planner.rules.queries.nodes import nodes_left, owner_nodes
-from planner.schema import Node, Vm
 
 # The NVIDIA models on Microsoft's list of partitionable GPUs.
 PARTITIONABLE = re.compile(r"\b(?:A2|A10|A16|A40|L2|L4|L40|L40S)\b", re.IGNORECASE)

@@ -9,7 +9,7 @@ from planner.core.grouping import by_key
 from planner.core.labels import choices, lower_first
 from planner.core.plan import Plan
 from planner.diagrams.cluster.ports import traffic_role
-from planner.schema import Nic, Node
+from planner.engine.schema import Nic, Node
 
 TRAFFIC = {
     "management": "management",

@@ -23,7 +23,7 @@ from planner.documents.chapters import iscsi_sessions
 from planner.documents.chapters.configuration import Setting, node_settings, tidy
 from planner.documents.chapters.storage import POOL, array_name
 from planner.documents.chapters.storage_sizing import pool_table
-from planner.schema import Drive, Node, Volume
+from planner.engine.schema import Drive, Node, Volume
 from planner.web.design.summaries.parts import (
     NOT_KNOWN,
     NOT_SET,

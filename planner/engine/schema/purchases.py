@@ -2,8 +2,16 @@
 
 from typing import Annotated, Literal
 
-from planner.schema.field_info import optional, plan_model, required
-from planner.schema.fields import CountFromOne, FreeText, Name, Number, Text, VmRef, WholeNumber
+from planner.engine.schema.field_info import optional, plan_model, required
+from planner.engine.schema.fields import (
+    CountFromOne,
+    FreeText,
+    Name,
+    Number,
+    Text,
+    VmRef,
+    WholeNumber,
+)
 
 MAX_CALS = 1_000_000
 IMMUTABLE_DAYS = (7, 3650)  # A hardened repository allows no fewer.

@@ -4,7 +4,7 @@ Names, units and field order follow the file format. ``None`` means *not set*, a
 Objects refer to each other by name, and ``planner.core.references`` checks these references.
 """
 
-from planner.schema.cluster import (
+from planner.engine.schema.cluster import (
     Cluster,
     ClusterAddress,
     ClusterProperties,
@@ -16,11 +16,17 @@ from planner.schema.cluster import (
     Quorum,
     Witness,
 )
-from planner.schema.hardware import Cable, CableColour, Certification
-from planner.schema.health import Observation
-from planner.schema.licenses import OwnedLicenses
-from planner.schema.migration import Application, MigrationChoices, OldHost, RetiredVm, VmSource
-from planner.schema.networks import (
+from planner.engine.schema.hardware import Cable, CableColour, Certification
+from planner.engine.schema.health import Observation
+from planner.engine.schema.licenses import OwnedLicenses
+from planner.engine.schema.migration import (
+    Application,
+    MigrationChoices,
+    OldHost,
+    RetiredVm,
+    VmSource,
+)
+from planner.engine.schema.networks import (
     Network,
     NicTeam,
     Site,
@@ -29,11 +35,11 @@ from planner.schema.networks import (
     VirtualSan,
     VirtualSwitch,
 )
-from planner.schema.nodes import Drive, Hba, Interface, Nic, Node, Processor
-from planner.schema.project import AcceptedFinding, Assumption, Client, Requirement
-from planner.schema.purchases import OtherServer, Software
-from planner.schema.storage import ArrayPort, Mpio, Storage, StorageArray, Volume
-from planner.schema.vms import (
+from planner.engine.schema.nodes import Drive, Hba, Interface, Nic, Node, Processor
+from planner.engine.schema.project import AcceptedFinding, Assumption, Client, Requirement
+from planner.engine.schema.purchases import OtherServer, Software
+from planner.engine.schema.storage import ArrayPort, Mpio, Storage, StorageArray, Volume
+from planner.engine.schema.vms import (
     CapacityPolicy,
     DynamicMemory,
     Growth,
@@ -43,7 +49,7 @@ from planner.schema.vms import (
     VmHba,
     VmNic,
 )
-from planner.schema.work import (
+from planner.engine.schema.work import (
     ClosedDates,
     FixedWave,
     MaintenanceWindow,

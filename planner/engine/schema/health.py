@@ -2,8 +2,8 @@
 
 from typing import Literal
 
-from planner.schema.field_info import optional, plan_model, required
-from planner.schema.fields import Date, Text
+from planner.engine.schema.field_info import optional, plan_model, required
+from planner.engine.schema.fields import Date, Text
 
 # The kinds of fault from most to least urgent, each with the path of its subject.
 FaultKind = Literal[

@@ -2,8 +2,8 @@
 
 from typing import Literal
 
-from planner.schema.field_info import optional, plan_model, required
-from planner.schema.fields import Date, Name, Text
+from planner.engine.schema.field_info import optional, plan_model, required
+from planner.engine.schema.fields import Date, Name, Text
 
 
 @plan_model

@@ -2,8 +2,8 @@
 
 from typing import Annotated, Any, Literal
 
-from planner.schema.field_info import optional, plan_model, required
-from planner.schema.fields import (
+from planner.engine.schema.field_info import optional, plan_model, required
+from planner.engine.schema.fields import (
     Address,
     Count,
     Name,
@@ -19,7 +19,7 @@ from planner.schema.fields import (
     Weight,
     WholeNumber,
 )
-from planner.schema.hardware import former_name_field, replacement_field
+from planner.engine.schema.hardware import former_name_field, replacement_field
 
 MAX_CABLES = 16  # the most ports that a port channel has on common switches
 LinkCables = Annotated[int, WholeNumber(1, MAX_CABLES)]

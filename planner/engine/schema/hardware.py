@@ -2,8 +2,8 @@
 
 from typing import Any, Literal
 
-from planner.schema.field_info import optional, plan_model
-from planner.schema.fields import CertifiedVersion, Date, Number, Text
+from planner.engine.schema.field_info import optional, plan_model
+from planner.engine.schema.fields import CertifiedVersion, Date, Number, Text
 
 CableColour = Literal[
     "blue", "yellow", "red", "green", "orange", "violet", "white", "grey", "aqua", "black"

@@ -2,8 +2,8 @@
 
 from typing import Literal
 
-from planner.schema.field_info import optional, plan_model, required
-from planner.schema.fields import (
+from planner.engine.schema.field_info import optional, plan_model, required
+from planner.engine.schema.fields import (
     Address,
     ArrayRef,
     Count,
@@ -17,7 +17,12 @@ from planner.schema.fields import (
     Text,
     Wwn,
 )
-from planner.schema.hardware import Cable, Certification, former_name_field, replacement_field
+from planner.engine.schema.hardware import (
+    Cable,
+    Certification,
+    former_name_field,
+    replacement_field,
+)
 
 
 @plan_model

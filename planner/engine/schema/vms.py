@@ -2,8 +2,8 @@
 
 from typing import Literal, NamedTuple
 
-from planner.schema.field_info import optional, plan_model, required
-from planner.schema.fields import (
+from planner.engine.schema.field_info import optional, plan_model, required
+from planner.engine.schema.fields import (
     Address,
     Count,
     CountFromOne,
@@ -19,7 +19,7 @@ from planner.schema.fields import (
     VolumeRef,
     Wwn,
 )
-from planner.schema.migration import VmSource
+from planner.engine.schema.migration import VmSource
 
 
 @plan_model

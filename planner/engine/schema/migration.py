@@ -2,8 +2,8 @@
 
 from typing import Annotated, Literal
 
-from planner.schema.field_info import optional, plan_model, required
-from planner.schema.fields import (
+from planner.engine.schema.field_info import optional, plan_model, required
+from planner.engine.schema.fields import (
     Count,
     CountFromOne,
     Date,
@@ -14,7 +14,7 @@ from planner.schema.fields import (
     Version,
     WholeNumber,
 )
-from planner.schema.nodes import Processor
+from planner.engine.schema.nodes import Processor
 
 MAX_ROLLBACK_DAYS = 365
 MAX_SETUP_HOURS = 200

@@ -2,8 +2,8 @@
 
 from typing import Annotated, Literal
 
-from planner.schema.field_info import optional, plan_model, required
-from planner.schema.fields import WholeNumber
+from planner.engine.schema.field_info import optional, plan_model, required
+from planner.engine.schema.fields import WholeNumber
 
 MAX_LICENSED_CORES = 1_000_000
 

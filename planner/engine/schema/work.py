@@ -6,9 +6,18 @@ nothing is valid, because a change of the design must not lose what somebody wro
 
 from typing import Annotated, Literal
 
-from planner.schema.field_info import optional, plan_model, required
-from planner.schema.fields import Count, Date, FreeText, Name, Number, TimeOfDay, Title, WholeNumber
-from planner.schema.migration import Method
+from planner.engine.schema.field_info import optional, plan_model, required
+from planner.engine.schema.fields import (
+    Count,
+    Date,
+    FreeText,
+    Name,
+    Number,
+    TimeOfDay,
+    Title,
+    WholeNumber,
+)
+from planner.engine.schema.migration import Method
 
 MAX_TEXT_LENGTH = 2_000
 MAX_STEP_NAME_LENGTH = 100

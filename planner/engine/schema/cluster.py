@@ -2,8 +2,8 @@
 
 from typing import Literal
 
-from planner.schema.field_info import optional, plan_model, required
-from planner.schema.fields import (
+from planner.engine.schema.field_info import optional, plan_model, required
+from planner.engine.schema.fields import (
     Address,
     Count,
     CountFromOne,
@@ -18,7 +18,7 @@ from planner.schema.fields import (
     VmRef,
     VolumeRef,
 )
-from planner.schema.purchases import ImmutableDays, Place
+from planner.engine.schema.purchases import ImmutableDays, Place
 
 
 @plan_model
