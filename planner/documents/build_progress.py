@@ -33,7 +33,11 @@ from planner.documents.build_steps.replica_steps import PREPARE_STEP
 from planner.documents.change_steps.storage_migration import BATCH_STEP, MOVE_STEP
 from planner.documents.content.document_info import Attempt
 from planner.documents.work import work_stages
-from planner.former_wording.released_titles import SPLIT_FROM, SUCCESSORS, key_of_released_title
+from planner.engine.former_wording.released_titles import (
+    SPLIT_FROM,
+    SUCCESSORS,
+    key_of_released_title,
+)
 
 DONE, SKIPPED, FAILED = "done", "skipped", "failed"
 ACCEPTED = "accepted"  # The client accepts a test although it has failed.

@@ -2,7 +2,7 @@
 
 from django.db import migrations, models
 
-from planner.former_wording.released_titles import key_of_released_title
+from planner.engine.former_wording.released_titles import key_of_released_title
 
 
 def fill_keys(apps, schema_editor):

@@ -3,8 +3,8 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
-from planner.former_wording.price_names import FORMER_COSTS, FORMER_SERVER_COSTS
-from planner.former_wording.proposal_texts import CLAUSE_KEYS, METHOD_KEYS
+from planner.engine.former_wording.price_names import FORMER_COSTS, FORMER_SERVER_COSTS
+from planner.engine.former_wording.proposal_texts import CLAUSE_KEYS, METHOD_KEYS
 from planner.offers.clauses import Clause
 from planner.offers.placeholders import map_standard_texts
 from planner.offers.schema import Migration, Offer, Phase

@@ -15,7 +15,7 @@ PACK_FOLDERS = (
     "planner/analysis",
     "planner/core",
     "planner/data",
-    "planner/former_wording",
+    "planner/engine/former_wording",
     "planner/rules",
     "planner/engine/schema",
 )

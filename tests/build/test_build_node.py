@@ -6,8 +6,8 @@ import pytest
 
 from planner.documents.build_progress import all_tasks
 from planner.documents.build_steps.script_files import BUILD_NODE
+from planner.engine.former_wording.released_titles import released_titles
 from planner.engine.schema import OwnStep, OwnWork, StepNote
-from planner.former_wording.released_titles import released_titles
 from planner.importers.build_record import read_record
 from tests.build.kits import KITS
 

@@ -11,8 +11,8 @@ from planner.designer.current_reasons import CONDITIONS, current_reason
 from planner.designer.decision_reasons import DECISION_TEXTS
 from planner.designer.reasons import REASONS, SAN_KEPT
 from planner.designer.topics import assumed_topics
+from planner.engine.former_wording.reasons import SENTENCES
 from planner.engine.schema import Assumption
-from planner.former_wording.reasons import SENTENCES
 from tests.sizing.answer_sets import THREE_NODES
 
 

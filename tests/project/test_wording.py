@@ -127,7 +127,7 @@ def texts_of_module(source):
 
 
 NOT_OURS = {  # headers and rows of imported lists, including former ones; Microsoft's test names
-    "planner/former_wording/grid_labels.py",
+    "planner/engine/former_wording/grid_labels.py",
     "planner/importers/known_headers.py",
     "planner/importers/left_out.py",
     "planner/validation/forecast/inventory_tests.py",

@@ -14,7 +14,7 @@ from planner.documents.build_steps.model import EVERY_NODE, ONE_NODE
 from planner.documents.build_steps.own_steps import logged_title
 from planner.documents.build_steps.psd1 import Data, Shown, omit_empty, write
 from planner.documents.build_steps.script_files import BUILD_NODE
-from planner.former_wording.released_titles import released_titles
+from planner.engine.former_wording.released_titles import released_titles
 
 NAME = "steps.psd1"
 HEAD = f"""\

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from planner.core.labels import choices
-from planner.former_wording.grid_labels import FORMER_LABELS
+from planner.engine.former_wording.grid_labels import FORMER_LABELS
 from planner.importers.column_headers import NO, YES, plain_header
 from planner.importers.known_headers import OTHER_LABELS
 

@@ -5,7 +5,7 @@ from planner.comparison.summary import ASSUMPTIONS_UPDATED
 from planner.comparison.workload import describe_workload
 from planner.core.formatting import join_names
 from planner.core.plan import Plan
-from planner.former_wording.revision_summaries import BOOKKEEPING
+from planner.engine.former_wording.revision_summaries import BOOKKEEPING
 from planner.services.plans.revisions import WIZARD
 from planner.services.plans.shared_changes import PlanChange
 

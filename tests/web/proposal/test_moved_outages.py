@@ -10,7 +10,7 @@ from django.urls import reverse
 
 from planner.change_plan.timetable import date_range
 from planner.core import formatting
-from planner.former_wording.task_days import read_days
+from planner.engine.former_wording.task_days import read_days
 from planner.models import Release
 from planner.offers import offer_json
 from planner.services.offers.released import released_offer
