@@ -13,11 +13,11 @@ from statistics import median
 
 from bench.recommendation import weak_cluster
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change, with_baseline
-from planner.core.plan import Plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.planned_changes import replace_servers
+from planner.engine.core.baseline import start_change, with_baseline
+from planner.engine.core.plan import Plan
 from planner.recommendation import recommend
 
 ROUNDS = 3

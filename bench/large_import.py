@@ -26,7 +26,7 @@ from threading import Event, Thread
 from bench.editing import Editor, editors
 from bench.serving import Answer, Browser, NoAnswerError, Service, installation
 from bench.vm_import import build_rvtools_workbook
-from planner.core.limits import MAX_VMS
+from planner.engine.core.limits import MAX_VMS
 from tests.support.pages import form_data
 
 BOUNDARY = "bench-large-import"

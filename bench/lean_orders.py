@@ -25,7 +25,7 @@ from typing import Any, NamedTuple
 
 import clusterwright
 from planner.analysis.capacity.license_needs import needs_by_node
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.rules.report import FAULTS
 
 MAX_MEDIAN, MAX_WORST = 0.05, 0.16

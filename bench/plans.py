@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from planner import plan_json
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Interface, Node, Vm
 
 EXAMPLE = Path(__file__).resolve().parent.parent / "planner" / "examples" / "iscsi-6node-2022.json"

@@ -25,7 +25,7 @@ from statistics import median, quantiles
 
 from bench.plans import EXAMPLE, plan_of
 from planner import plan_json
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Network, Vm, VmNic
 from planner.rules import RULES, check
 

@@ -19,7 +19,7 @@ from random import Random
 from statistics import median
 
 from bench.vm_import import build_rvtools_workbook, own_server, seconds as cpu_seconds
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import CapacityPolicy, Storage
 from planner.importers.server_list import ServerOffer
 from planner.sizing.node_count import Workload

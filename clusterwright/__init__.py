@@ -8,8 +8,8 @@ from clusterwright.analysis import capacity, changes, check, diff, fail, failure
 from clusterwright.documents import build_kit, pdf, registers, word
 from clusterwright.plans import quick_start, read, size, write
 from planner import __version__
-from planner.core.faults import ClusterwrightError
-from planner.core.plan import Plan
+from planner.engine.core.faults import ClusterwrightError
+from planner.engine.core.plan import Plan
 
 __all__ = [
     "ClusterwrightError",

@@ -20,8 +20,8 @@ from planner.analysis.failures import (
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.analysis.placement.tolerance_json import PlanCapacity
 from planner.comparison import PlanComparison, compare_plans
-from planner.core.baseline import with_baseline
-from planner.core.plan import Plan
+from planner.engine.core.baseline import with_baseline
+from planner.engine.core.plan import Plan
 from planner.rules import Report, TeamPolicy
 from planner.rules.policy_file import policy_from_settings, read_policy
 from planner.rules.stages import Stage

@@ -3,7 +3,7 @@
 import datetime
 
 from clusterwright.arguments import wrong_type
-from planner.core.faults import ArgumentError
+from planner.engine.core.faults import ArgumentError
 from planner.engine.schema.fields import normalize_date
 
 Date = str | datetime.date

@@ -14,12 +14,12 @@ from typing import TYPE_CHECKING
 from clusterwright.arguments import require_plan
 from clusterwright.dates import Date, day_of
 from clusterwright.files import FilePath, write_if_requested
-from planner.core.paper import DEFAULT_PAPER
-from planner.core.plan import Plan
+from planner.engine.core.paper import DEFAULT_PAPER
+from planner.engine.core.plan import Plan
 
 if TYPE_CHECKING:
-    from planner.core.project_dates import ProjectDates
     from planner.documents.content.document_info import DocumentInfo
+    from planner.engine.core.project_dates import ProjectDates
 
 
 def pdf(

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 from clusterwright.arguments import require_mapping, require_number, require_plan
 from clusterwright.files import FilePath, path_of, read_content, write_if_requested
 from planner import plan_json
-from planner.core.faults import ArgumentError
-from planner.core.plan import Plan
+from planner.engine.core.faults import ArgumentError
+from planner.engine.core.plan import Plan
 
 if TYPE_CHECKING:
     from planner.sizing.export_sizing import SizedStorage

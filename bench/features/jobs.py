@@ -11,8 +11,8 @@ from typing import Any
 
 from clusterwright import quick_start
 from planner import plan_json
-from planner.core.plan import Plan
 from planner.designer.answering import answers_of, change_answers
+from planner.engine.core.plan import Plan
 from planner.importers.vms.files import read_inventory
 from planner.models import Plan as PlanRow, Team, User
 from planner.offers import offer_json

@@ -16,8 +16,8 @@ from planner.analysis.resiliency import (
     RESILIENCY_WORDS,
     resiliency_to_build,
 )
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan, at_least
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Node
 
 Groups = Mapping[str, tuple[str, ...]]  # the names of the nodes in each site, rack or chassis

@@ -1,6 +1,6 @@
 """Finds the LBFO teams on which Windows refuses to create a virtual switch (fact TEAM-12)."""
 
-from planner.core.plan import Plan, at_least
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import NicTeam
 from planner.engine.schema.fields import Version
 

@@ -6,11 +6,11 @@ from collections.abc import Hashable
 from dataclasses import dataclass, replace
 
 from planner.analysis.new_cluster import upgraded_from
-from planner.core.accepted_findings import move_accepted
-from planner.core.caching import once_per_plan
-from planner.core.paths import path
-from planner.core.plan import Connection, Plan, at_least
-from planner.core.renaming import rename_all_references
+from planner.engine.core.accepted_findings import move_accepted
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Connection, Plan, at_least
+from planner.engine.core.renaming import rename_all_references
 from planner.engine.schema import Network, Nic, Node, VirtualSwitch
 
 INTENT_SWITCH_NAME = re.compile(r"(?:Converged|Compute)Switch\((?P<intent>.+)\)", re.IGNORECASE)

@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from planner.analysis.recovery import replica_groups, replicated_vms
-from planner.core.plan import Plan
-from planner.core.vms import vm_by_name
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import vm_by_name
 
 
 def newly_replicated(before: Plan, after: Plan) -> Plan:

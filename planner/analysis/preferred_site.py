@@ -10,7 +10,7 @@ from typing import NamedTuple
 from planner.analysis.capacity.array_space import volumes_by_array
 from planner.analysis.fault_domains import fault_domains
 from planner.analysis.quorum.sites import site_topology
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 # One reason for each criterion in ``preferred_site``, worded to follow "because".
 REASONS = (

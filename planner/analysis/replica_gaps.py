@@ -10,9 +10,9 @@ from planner.analysis.connections.storage_paths import array_cables
 from planner.analysis.failures import FailureResult
 from planner.analysis.failures.replicas import serving_arrays, storage_replica_of
 from planner.analysis.plan_field import PlanField
-from planner.core.hosted_arrays import is_hosted
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.hosted_arrays import is_hosted
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import StorageArray
 
 

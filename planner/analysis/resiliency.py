@@ -2,7 +2,7 @@
 
 from typing import Literal
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Volume
 
 FOR_TWO_SERVERS = ("nested_two_way_mirror", "nested_mirror_accelerated_parity")

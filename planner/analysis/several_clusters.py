@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from ipaddress import ip_address
 
 from planner.analysis.connections.subnets import Address
-from planner.core.plan import PlacedAddress, Plan
+from planner.engine.core.plan import PlacedAddress, Plan
 from planner.engine.schema import Network, Node, StorageArray, Switch, Vm
 
 

@@ -1,8 +1,8 @@
 """Finds the LUN on which the storage can be validated while the VMs run."""
 
 from planner.analysis.quorum.witness_advice import BLOCK_STORAGE
-from planner.core.plan import Plan
-from planner.core.vms import disks_by_volume
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import disks_by_volume
 from planner.engine.schema import TaskEdit, Volume
 
 # Stored plans mark this default by its reason, so the reason must not be reworded.

@@ -27,12 +27,12 @@ from planner.comparison import Change, changes, compare_findings, new_names
 from planner.comparison.change_lines import section_of_change
 from planner.comparison.changes import ORDER
 from planner.comparison.findings import FindingsComparison
-from planner.core.formatting import join_names, pluralize
-from planner.core.grouping import by_key
-from planner.core.health import without_health
-from planner.core.plan import Plan
-from planner.core.sections import TITLES
 from planner.engine import schema
+from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.health import without_health
+from planner.engine.core.plan import Plan
+from planner.engine.core.sections import TITLES
 from planner.importers.cluster_report import (
     ClusterReport,
     RemarkKind,

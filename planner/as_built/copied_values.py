@@ -3,9 +3,9 @@
 from collections.abc import Iterable
 
 from planner.as_built.results import ChangedValue
-from planner.core.paths import copy_value, find_value, names_in
-from planner.core.plan import Plan
-from planner.core.rename_detection import LISTS, apply_renames
+from planner.engine.core.paths import copy_value, find_value, names_in
+from planner.engine.core.plan import Plan
+from planner.engine.core.rename_detection import LISTS, apply_renames
 
 
 def copy_values(target: Plan, source: Plan, values: Iterable[ChangedValue]) -> Plan:

@@ -28,12 +28,12 @@ from planner.as_built.results import ChangedValue
 from planner.as_built.sentences import place_text, planned_text, value_sentence
 from planner.comparison.change_lines import item_kind, item_name
 from planner.comparison.changes import Change
-from planner.core.formatting import join_names, labelled_values, pluralize, value_text
-from planner.core.host_devices import local_drives
-from planner.core.paths import interleaved_path, names_in, path
-from planner.core.plan import Plan
-from planner.core.structure import member_name
-from planner.core.vms import volumes_of
+from planner.engine.core.formatting import join_names, labelled_values, pluralize, value_text
+from planner.engine.core.host_devices import local_drives
+from planner.engine.core.paths import interleaved_path, names_in, path
+from planner.engine.core.plan import Plan
+from planner.engine.core.structure import member_name
+from planner.engine.core.vms import volumes_of
 from planner.engine.schema import Interface, Nic, Node, Vm
 from planner.importers.cluster_report import Remark, RemarkKind, UnevenValue
 from planner.rules import Level

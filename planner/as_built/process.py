@@ -12,7 +12,7 @@ from planner import plan_json, sandbox
 from planner.as_built.comparison import OtherClusterError, compare_with_cluster, take_over
 from planner.as_built.history import with_history
 from planner.as_built.results import AsBuilt, ChangedValue
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.importers.cluster_report import (
     ClusterReport,
     NotAClusterReportError,

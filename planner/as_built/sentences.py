@@ -3,8 +3,8 @@
 from typing import Any
 
 from planner.comparison.change_lines import item_name
-from planner.core.formatting import join_names, value_text
-from planner.core.labels import label, lower_first
+from planner.engine.core.formatting import join_names, value_text
+from planner.engine.core.labels import label, lower_first
 from planner.engine.schema import Interface
 
 # Sentence templates for the value found on the cluster, by field. The keys ``on`` and ``off`` are

@@ -3,6 +3,6 @@
 from planner.change_plan.dating import dated_clusters, dated_tasks
 from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.planning import change_plan
-from planner.core.project_dates import ProjectDates
+from planner.engine.core.project_dates import ProjectDates
 
 __all__ = ["ChangePlan", "ProjectDates", "Task", "change_plan", "dated_clusters", "dated_tasks"]

@@ -12,7 +12,7 @@ from planner.change_plan.reconnection import converted_arrays
 from planner.change_plan.simulation import Simulation
 from planner.change_plan.starting_point import StartingPoint
 from planner.change_plan.states import Operation
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 
 class Course(NamedTuple):

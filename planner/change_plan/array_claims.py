@@ -3,7 +3,7 @@
 from planner.change_plan.effect import Effect
 from planner.change_plan.node_effects import node_outage
 from planner.change_plan.work import AddArray, Work
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 
 def drains_for_claim(cluster: Plan, work: Work) -> bool:

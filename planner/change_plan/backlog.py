@@ -9,10 +9,10 @@ from planner.change_plan.routines import ROUTINES, Routine
 from planner.change_plan.starting_point import StartingPoint
 from planner.change_plan.states import Edits, Operation, States, edited, edits_of
 from planner.change_plan.work import Manual, Work
-from planner.core.backup import backup_vm
-from planner.core.baseline import DEVICE_LISTS
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
+from planner.engine.core.backup import backup_vm
+from planner.engine.core.baseline import DEVICE_LISTS
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 
 
 def cluster_name(plan: Plan) -> str:

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from planner.change_plan.model import Confirmation, Task, task_numbers
 from planner.change_plan.vm_files import recreated_volumes, vm_volumes
 from planner.change_plan.work import Manual, MoveStorage
-from planner.core.plan import Plan, at_least
+from planner.engine.core.plan import Plan, at_least
 
 # The resource's name depends on the language of Windows, but its type does not.
 READ_CONFIG_STORE = (

@@ -31,15 +31,15 @@ from planner.change_plan.work import (
     Validate,
     VisitNode,
 )
-from planner.core.assumptions import assumed_fields, is_assumed
-from planner.core.formatting import and_list, gbps, gib, join_names, pluralize
-from planner.core.grouping import by_key
-from planner.core.known_hardware.nodes import unlisted_processor_note
-from planner.core.labels import version_name
-from planner.core.paths import parts_at
-from planner.core.plan import Plan, at_least
-from planner.core.rooms import rooms_of
-from planner.core.vms import MIN_VM_VERSION, has_shared_disk
+from planner.engine.core.assumptions import assumed_fields, is_assumed
+from planner.engine.core.formatting import and_list, gbps, gib, join_names, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.known_hardware.nodes import unlisted_processor_note
+from planner.engine.core.labels import version_name
+from planner.engine.core.paths import parts_at
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.rooms import rooms_of
+from planner.engine.core.vms import MIN_VM_VERSION, has_shared_disk
 from planner.engine.schema.fields import Version
 
 ALL_VMS = "Get-VM -ComputerName (Get-ClusterNode).Name"

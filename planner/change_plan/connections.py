@@ -12,9 +12,9 @@ from planner.analysis.failures.volume_state import array_of_volume
 from planner.analysis.placement.live_migration import migration_networks
 from planner.change_plan.live_paths import live_ports, reached_ports
 from planner.change_plan.states import States
-from planner.core.caching import once_per_plan
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Nic, Node, StorageArray
 
 LIVE_MIGRATION = "live migration"

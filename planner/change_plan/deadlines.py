@@ -6,10 +6,10 @@ from typing import Literal
 
 from planner.change_plan.model import ChangePlan
 from planner.change_plan.work import UpgradeWindows
-from planner.core.formatting import date, pluralize
-from planner.core.labels import version_name
-from planner.core.lifecycle import SUPPORT
-from planner.core.plan import Plan
+from planner.engine.core.formatting import date, pluralize
+from planner.engine.core.labels import version_name
+from planner.engine.core.lifecycle import SUPPORT
+from planner.engine.core.plan import Plan
 from planner.engine.schema.fields import Version
 from planner.vm_moves.choices import subscription_end
 

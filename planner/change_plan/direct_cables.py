@@ -2,8 +2,8 @@
 
 from planner.analysis.connections.storage_paths import array_cables
 from planner.change_plan.states import edited
-from planner.core.paths import Names, find_item
-from planner.core.plan import Plan
+from planner.engine.core.paths import Names, find_item
+from planner.engine.core.plan import Plan
 
 
 def could_shift_cables(today: Plan, target: Plan) -> bool:

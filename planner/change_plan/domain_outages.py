@@ -11,10 +11,10 @@ from planner.analysis.waves import is_domain_controller
 from planner.change_plan.kept_hosts.work import EnableCompatibility
 from planner.change_plan.model import ChangePlan, DomainOutage, Task
 from planner.change_plan.work import AddTemporaryController
-from planner.core.assumptions import is_assumed
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan
-from planner.core.vm_origins import migrated_rows
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan
+from planner.engine.core.vm_origins import migrated_rows
 from planner.rules.checks.identity.directory import directory_starts_without_cluster
 
 IN_TURNS = ("update_vm_versions", "change_settings")  # The VMs need not be off at the same time.

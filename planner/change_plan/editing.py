@@ -11,7 +11,7 @@ from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.own_order import cannot_overtake
 from planner.change_plan.planning import change_plan
 from planner.change_plan.unused_edits import stray_tasks
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import OwnTask, OwnWork, StartedTurn, TaskEdit
 
 

@@ -36,9 +36,9 @@ from planner.change_plan.work import (
     VisitNode,
     Work,
 )
-from planner.core.formatting import and_list
-from planner.core.hosted_arrays import physical_arrays
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list
+from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.plan import Plan
 
 ANY_NODE = "another node"
 DRAINS = ("visit_node", "remove_node", "upgrade_windows")

@@ -1,8 +1,8 @@
 """Decides whether a change can be made in the running cluster, in a new one, or not at all."""
 
 from planner.change_plan.starting_point import StartingPoint
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.rules.base import Level
 from planner.rules.engine import check
 from planner.rules.report import Finding

@@ -12,9 +12,9 @@ from hashlib import sha256
 from planner.change_plan import work as kinds
 from planner.change_plan.lun_replacement import replacement_lun
 from planner.change_plan.model import Task
-from planner.core.device_ids import new_ids, running_ids
-from planner.core.paths import names_in
-from planner.core.plan import Plan
+from planner.engine.core.device_ids import new_ids, running_ids
+from planner.engine.core.paths import names_in
+from planner.engine.core.plan import Plan
 from planner.engine.schema import OwnTask
 
 RENAME = "rename"

@@ -8,8 +8,8 @@ from planner.analysis.failures.volume_state import array_of_volume
 from planner.analysis.quorum.witness_advice import BLOCK_STORAGE
 from planner.change_plan.vm_files import reformatted_volumes
 from planner.change_plan.work import MoveStorage, VolumeChange, Work
-from planner.core.formatting import gib
-from planner.core.plan import Plan
+from planner.engine.core.formatting import gib
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Volume
 from planner.engine.schema.fields import same_name
 

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from planner.analysis.capacity.array_space import array_spaces, assigned_today_gib, available_gib
 from planner.analysis.capacity.volume_space import volume_spaces
-from planner.core.baseline import existing_device
-from planner.core.paths import change_part, path
-from planner.core.plan import Plan
+from planner.engine.core.baseline import existing_device
+from planner.engine.core.paths import change_part, path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 
 

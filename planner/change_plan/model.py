@@ -25,8 +25,8 @@ from planner.change_plan.timetable import Timetable
 from planner.change_plan.work import (
     Prepare,
 )
-from planner.core.formatting import and_list, gib, hours, pluralize
-from planner.core.name_ranges import natural_sorted
+from planner.engine.core.formatting import and_list, gib, hours, pluralize
+from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.schema import Network
 from planner.rules.report import Finding
 

@@ -9,9 +9,9 @@ from planner.change_plan.lun_replacement import lun_shortfall, replacement_lun
 from planner.change_plan.node_effects import overfills_pool
 from planner.change_plan.vm_files import immovable_vms
 from planner.change_plan.work import MoveStorage
-from planner.core.formatting import join_names
-from planner.core.paths import path
-from planner.core.plan import Plan, at_least
+from planner.engine.core.formatting import join_names
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan, at_least
 
 
 def move_effect(today: Plan, cluster: Plan, work: MoveStorage) -> Effect:

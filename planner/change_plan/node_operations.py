@@ -26,10 +26,10 @@ from planner.change_plan.work import (
     UpgradeWindows,
     VisitNode,
 )
-from planner.core.added_parts import new_gpus
-from planner.core.hosted_arrays import storage_vms
-from planner.core.paths import Names, find_item
-from planner.core.plan import VERSIONS, Plan, at_least
+from planner.engine.core.added_parts import new_gpus
+from planner.engine.core.hosted_arrays import storage_vms
+from planner.engine.core.paths import Names, find_item
+from planner.engine.core.plan import VERSIONS, Plan, at_least
 from planner.engine.schema import Node, StorageArray
 from planner.engine.schema.fields import Version
 

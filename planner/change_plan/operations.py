@@ -20,8 +20,8 @@ from planner.change_plan.work import (
     RemoveSwitch,
     UpdateVmVersions,
 )
-from planner.core.paths import Names, find_item
-from planner.core.plan import Plan
+from planner.engine.core.paths import Names, find_item
+from planner.engine.core.plan import Plan
 from planner.engine.schema.fields import Version
 
 COMPATIBILITY_MODE = "live_migration/processor_compatibility"

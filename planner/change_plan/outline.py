@@ -11,10 +11,10 @@ from planner.change_plan.keys import whole_task_key
 from planner.change_plan.own_order import rearranged
 from planner.change_plan.planning import change_plan
 from planner.change_plan.routines import ExpandArray
-from planner.core.baseline import devices, renamed_baseline
-from planner.core.caching import once_per_plan
-from planner.core.device_ids import DevicePath, device_ids
-from planner.core.plan import Plan
+from planner.engine.core.baseline import devices, renamed_baseline
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.device_ids import DevicePath, device_ids
+from planner.engine.core.plan import Plan
 from planner.engine.schema import OwnWork
 
 

@@ -19,9 +19,9 @@ from planner.change_plan.optional_tests import (
 )
 from planner.change_plan.task_list import TaskList
 from planner.change_plan.work import Own, Validate
-from planner.core.formatting import shortened
-from planner.core.grouping import by_key
-from planner.core.typed_lists import list_items
+from planner.engine.core.formatting import shortened
+from planner.engine.core.grouping import by_key
+from planner.engine.core.typed_lists import list_items
 from planner.engine.schema import OwnTask, OwnWork, TaskEdit
 from planner.engine.schema.work import StatedDowntime
 

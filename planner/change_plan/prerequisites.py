@@ -20,8 +20,8 @@ from planner.change_plan.work import (
     VisitNode,
     Work,
 )
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 
 CAPACITY: set[Kind] = {"add_array", "add_drives", "add_node", "move_storage"}
 # The kinds that an operation cannot overtake in the usual order

@@ -7,7 +7,7 @@ from itertools import pairwise
 from planner.change_plan.task import Task
 from planner.change_plan.window_groups import Group
 from planner.change_plan.work_clock import MINUTE, Span
-from planner.core.project_dates import FinishedTask, Underway
+from planner.engine.core.project_dates import FinishedTask, Underway
 
 ANY_TIME = datetime.combine(date.min, time.min)
 

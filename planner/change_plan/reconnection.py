@@ -5,8 +5,8 @@ from planner.change_plan.differences import Difference
 from planner.change_plan.node_operations import CONNECTION_FIELDS, needs_set
 from planner.change_plan.states import edits_of
 from planner.change_plan.work import Reconnect
-from planner.core.paths import find_item
-from planner.core.plan import Plan, at_least
+from planner.engine.core.paths import find_item
+from planner.engine.core.plan import Plan, at_least
 
 
 def converted_arrays(today: Plan, target: Plan) -> tuple[str, ...]:

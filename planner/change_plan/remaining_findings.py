@@ -5,7 +5,7 @@ from dataclasses import replace
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.planning import change_plan
 from planner.change_plan.work import Prepare
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.rules.base import vm_subject
 from planner.rules.report import Report
 

@@ -9,16 +9,16 @@ from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.task_list import TaskList
 from planner.change_plan.wording import describe
 from planner.change_plan.work import Repair
-from planner.core.grouping import by_key
-from planner.core.health import (
+from planner.engine.core.grouping import by_key
+from planner.engine.core.health import (
     describe_fault,
     faults_preventing_drain,
     serious_faults,
     summarize_faults,
 )
-from planner.core.lasting_faults import subject_after
-from planner.core.paths import is_within, path
-from planner.core.plan import Plan
+from planner.engine.core.lasting_faults import subject_after
+from planner.engine.core.paths import is_within, path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Observation
 from planner.engine.schema.health import FaultKind
 

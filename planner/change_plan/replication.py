@@ -8,8 +8,8 @@ from planner.analysis.recovery import HOUR, YEAR, duration, first_copy_hours, re
 from planner.change_plan.model import Confirmation
 from planner.change_plan.routines import Changes, Routine
 from planner.change_plan.states import edited, edits_of
-from planner.core.formatting import join_names, pluralize
-from planner.core.plan import Plan
+from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.plan import Plan
 
 REPLICA_KINDS = ("set_up_replica", "add_replica_broker")
 ASK_RECOVERY_SITE = (

@@ -8,10 +8,10 @@ from planner.change_plan.live_paths import inferences
 from planner.change_plan.states import Edits, edited
 from planner.change_plan.storage_effects import unplugging_effect
 from planner.change_plan.work import ArrayPortChange, CableArray
-from planner.core.formatting import and_list
-from planner.core.grouping import by_key
-from planner.core.paths import find_item
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import find_item
+from planner.engine.core.plan import Plan
 
 
 def shared_cabling(today: Plan, target: Plan) -> Iterator[CableArray]:

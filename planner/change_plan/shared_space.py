@@ -13,10 +13,10 @@ from planner.analysis.capacity.array_space import (
 )
 from planner.analysis.capacity.storage_need import interim_sizes
 from planner.analysis.failures.volume_state import array_of_volume
-from planner.core.formatting import gib
-from planner.core.name_series import next_name
-from planner.core.paths import with_value
-from planner.core.plan import Plan
+from planner.engine.core.formatting import gib
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Volume
 
 TEST_VOLUME_GIB = 64  # for the test VM and its ISO file

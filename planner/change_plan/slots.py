@@ -5,8 +5,8 @@ from ipaddress import ip_address, ip_network
 from typing import NamedTuple
 
 from planner.analysis.connections.port_numbers import PORT_NUMBER, ports_by_switch
-from planner.core.paths import Position, replace_at
-from planner.core.plan import Plan
+from planner.engine.core.paths import Position, replace_at
+from planner.engine.core.plan import Plan
 
 
 class Slot(NamedTuple):

@@ -7,8 +7,8 @@ from planner.change_plan.new_cluster.copying import estimated_storage_rate
 from planner.change_plan.new_cluster.wave_timing import copy_minutes
 from planner.change_plan.vm_files import immovable_vms
 from planner.change_plan.work import DiskMove, MoveStorage
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 
 BATCH_MINUTES = 360
 MAX_BATCHES = 12

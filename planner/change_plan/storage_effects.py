@@ -9,10 +9,10 @@ from planner.change_plan.effect import Effect, stopping, undecided
 from planner.change_plan.live_paths import Inference, live_ports
 from planner.change_plan.states import States, edited
 from planner.change_plan.work import ArrayPortChange, CableArray
-from planner.core.caching import once_per_plan
-from planner.core.formatting import join_names
-from planner.core.paths import find_item, path
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.formatting import join_names
+from planner.engine.core.paths import find_item, path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import StorageArray, Volume
 
 

@@ -18,7 +18,7 @@ from planner.change_plan.keys import RENAME
 from planner.change_plan.model import Task
 from planner.change_plan.wording import describe
 from planner.change_plan.work import Kind, VisitNode, Work
-from planner.core.plan import Plan, at_least
+from planner.engine.core.plan import Plan, at_least
 
 HARMLESS = Effect()
 # This work uses nothing that is bought, and the cluster can safely wait for a delivery after it.

@@ -13,7 +13,7 @@ from planner.analysis.connections.switch_networks import (
 )
 from planner.analysis.disjoint_sets import DisjointSets
 from planner.change_plan.model import TemporaryVlan
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Network
 
 Crossing = tuple[str, frozenset[str]]  # the names of a network and of two switches

@@ -6,8 +6,8 @@ from planner.analysis.capacity.memory import node_memory
 from planner.change_plan.live_paths import inferences
 from planner.change_plan.model import Confirmation, Task, task_numbers
 from planner.change_plan.work import VisitNode
-from planner.core.formatting import gib
-from planner.core.plan import Plan
+from planner.engine.core.formatting import gib
+from planner.engine.core.plan import Plan
 
 
 def drain_assumptions(today: Plan) -> Iterator[Confirmation]:

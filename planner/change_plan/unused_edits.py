@@ -8,7 +8,7 @@ from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.new_cluster.wave_warnings import migrated_plan, wave_warnings
 from planner.change_plan.timetable import Timetable
 from planner.change_plan.window_groups import are_kept_together
-from planner.core.formatting import join_names
+from planner.engine.core.formatting import join_names
 from planner.engine.schema import FixedWave, OwnTask, OwnWork, TaskEdit
 
 

@@ -4,10 +4,10 @@ from planner.analysis.capacity.array_space import volumes_by_array
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.change_plan.states import Operation, States
 from planner.change_plan.work import ExtendVolumes, SetWitness
-from planner.core.added_parts import increase
-from planner.core.hosted_arrays import hosted_arrays
-from planner.core.plan import Plan
-from planner.core.witness import is_useless
+from planner.engine.core.added_parts import increase
+from planner.engine.core.hosted_arrays import hosted_arrays
+from planner.engine.core.plan import Plan
+from planner.engine.core.witness import is_useless
 from planner.rules.checks.storage.space import nearly_full_volumes
 
 URGENT = "This comes first, because a volume is running out of space and nothing has to be bought."

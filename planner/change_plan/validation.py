@@ -23,7 +23,7 @@ from planner.change_plan.work import (
     VisitNode,
     Work,
 )
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba
 
 

@@ -7,9 +7,9 @@ from planner.analysis.placement.model import vm_instances
 from planner.change_plan.differences import differences
 from planner.change_plan.new_cluster.copying import data_gib
 from planner.change_plan.work import DiskMove, Manual, VolumeChange
-from planner.core.paths import find_item
-from planner.core.plan import Plan
-from planner.core.vms import has_shared_disk
+from planner.engine.core.paths import find_item
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import has_shared_disk
 from planner.engine.schema import Volume
 
 FIXED_AT_CREATION = (

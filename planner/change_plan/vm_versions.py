@@ -2,11 +2,11 @@
 
 from planner.analysis.placement.model import instance_names
 from planner.change_plan.work import UpdateVmVersions
-from planner.core.caching import once_per_plan
-from planner.core.guest_os import parse_guest_os
-from planner.core.plan import Plan, at_least
-from planner.core.unread_nodes import unread_nodes
-from planner.core.vms import is_outdated
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.guest_os import parse_guest_os
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.vms import is_outdated
 from planner.engine.schema.fields import Version
 
 MIN_DYNAMIC_MODE_VERSION = 10.0  # for dynamic processor compatibility (fact CPU-11)

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from planner.change_plan.model import ChangePlan, Confirmation
-from planner.core.labels import version_name
-from planner.core.plan import Plan
+from planner.engine.core.labels import version_name
+from planner.engine.core.plan import Plan
 
 
 def uses_vmm(plan: Plan) -> bool:

@@ -7,8 +7,8 @@ from planner.analysis.placement.live_migration import can_live_migrate
 from planner.change_plan.kept_hosts.work import EnableCompatibility, ReuseHost
 from planner.change_plan.model import ChangePlan, Task, task_numbers
 from planner.change_plan.work import RemoveNode, RetireHosts
-from planner.core.formatting import pluralize
-from planner.core.grouping import by_key
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.grouping import by_key
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,8 +13,8 @@ from planner.change_plan.keys import is_repair_key
 from planner.change_plan.node_operations import DERIVED_FIELDS
 from planner.change_plan.outline import Outline, TaskOutline
 from planner.change_plan.work import CableArray
-from planner.core.device_ids import DevicePath, with_ids
-from planner.core.grouping import by_key
+from planner.engine.core.device_ids import DevicePath, with_ids
+from planner.engine.core.grouping import by_key
 
 # The steps of a build that set up all parts of a kind at once
 BUILD_STEPS = {

@@ -9,7 +9,7 @@ from planner.cli.failures import loss_lines, matrix_lines
 from planner.cli.files import read_plan
 from planner.cli.options import add_format_option, add_plan_argument
 from planner.cli.output import OK, print_json, print_lines
-from planner.core.labels import version_name
+from planner.engine.core.labels import version_name
 from planner.validation.forecast import OUTCOME_WORDS, ExpectedOutcome, Forecast, forecast
 
 

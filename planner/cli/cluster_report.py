@@ -20,8 +20,8 @@ from planner.as_built import (
 )
 from planner.cli.files import UnusableError, errors_about, read_bytes, read_plan, write_output
 from planner.cli.options import add_format_option
-from planner.core.formatting import LEVEL_WORDS
-from planner.core.plan import Plan
+from planner.engine.core.formatting import LEVEL_WORDS
+from planner.engine.core.plan import Plan
 from planner.engine.schema.fields import normalize_date
 from planner.importers.cluster_report import (
     ClusterReport,

@@ -3,12 +3,12 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from planner.core.grouping import by_key
-from planner.core.name_ranges import abbreviate_names
-from planner.core.paths import names_in
-from planner.core.plan import Plan
-from planner.core.question_sentences import question_sentence
-from planner.core.subject_labels import question_key, subjects_label
+from planner.engine.core.grouping import by_key
+from planner.engine.core.name_ranges import abbreviate_names
+from planner.engine.core.paths import names_in
+from planner.engine.core.plan import Plan
+from planner.engine.core.question_sentences import question_sentence
+from planner.engine.core.subject_labels import question_key, subjects_label
 from planner.engine.schema import AcceptedFinding
 from planner.rules import RULES, Finding, Level, Rule
 from planner.rules.base import always

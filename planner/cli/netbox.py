@@ -9,7 +9,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from planner.cli.files import UnusableError, read_plan, write_output
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 if TYPE_CHECKING:
     from planner.documents.netbox.rest import NetBox
@@ -200,7 +200,7 @@ def _section(title: str, lines: Iterable[str]) -> Iterator[str]:
 
 
 def _names(names: Iterable[str]) -> str:
-    from planner.core.name_ranges import abbreviate_names
+    from planner.engine.core.name_ranges import abbreviate_names
 
     return abbreviate_names(names, MAX_NAMES)
 

@@ -12,7 +12,7 @@ from planner.cli.check import SERVER_POLICY, add_policy_option, policy_in
 from planner.cli.files import UnusableError, is_stored, read_plan, write_output
 from planner.cli.options import add_format_option, add_plan_argument
 from planner.cli.output import OK, print_json, print_lines
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 PRECAUTIONS = (
     "Verify the backups first, and work in a maintenance window, on one node and one storage path "

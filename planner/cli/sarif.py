@@ -10,8 +10,8 @@ from typing import Any
 
 from planner import __version__
 from planner.cli.json_lines import line_of, locate
-from planner.core.faults import Fault
-from planner.core.paths import names_in
+from planner.engine.core.faults import Fault
+from planner.engine.core.paths import names_in
 from planner.rules import RULES
 
 SCHEMA = (

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from planner.core.formatting import pluralize
-from planner.core.grouping import by_key
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.grouping import by_key
 from planner.sizing.export_sizing import ExportSizing
 from planner.sizing.server_choice import ServerChoice
 from planner.vmware.clusters import group_names

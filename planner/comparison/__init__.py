@@ -1,6 +1,6 @@
 """Compares two versions of a plan to find changed values and new and resolved findings.
 
-Like ``planner.core``, this package is pure Python.
+Like ``planner.engine.core``, this package is pure Python.
 """
 
 from planner.comparison.change_lines import ChangeLine, change_lines, lines_by_section

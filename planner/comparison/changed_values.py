@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from planner.comparison.change_lines import ChangeLine, change_lines, item_name
 from planner.comparison.changes import changes
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 ADDED, REMOVED = "Added", "Removed"
 NOTHING = "\u2013"

@@ -6,11 +6,11 @@ from collections.abc import Iterable, Iterator, Mapping, Set
 from dataclasses import dataclass
 from typing import Any
 
-from planner.core.grouping import by_key
-from planner.core.paths import interleaved_path, part_at
-from planner.core.plan import Plan
-from planner.core.rename_detection import LISTS, apply_renames
-from planner.core.structure import field_annotations, key_fields, part_of
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import interleaved_path, part_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.rename_detection import LISTS, apply_renames
+from planner.engine.core.structure import field_annotations, key_fields, part_of
 from planner.engine.schema import MigrationChoices, VmSource
 
 ORDER = "order"  # used in place of a field name when a list was reordered

@@ -6,7 +6,7 @@ An object in place of a list changes the list's members by name, as in ``{"nodes
 
 from typing import Any
 
-from planner.core.structure import KEYS
+from planner.engine.core.structure import KEYS
 
 # The keys that identify a list's members where that is not ``name``. Lists whose members need more
 # than one key cannot be patched by name.

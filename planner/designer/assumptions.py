@@ -11,14 +11,14 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from planner.core.assumptions import assumed_fields, confirm, is_assumed, reason_key
-from planner.core.grouping import by_key
-from planner.core.paths import Names, find_value, map_parts, path, pattern_of, values_at
-from planner.core.plan import Plan
-from planner.core.structure import shape_of
-from planner.core.value_changes import changes
 from planner.designer.decision_reasons import DECISION_TEXTS, DECISIONS
 from planner.designer.reasons import EXAMPLE_SUBNET, REASONS, Reason
+from planner.engine.core.assumptions import assumed_fields, confirm, is_assumed, reason_key
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import Names, find_value, map_parts, path, pattern_of, values_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.structure import shape_of
+from planner.engine.core.value_changes import changes
 from planner.engine.schema import Assumption
 
 

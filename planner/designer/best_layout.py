@@ -10,7 +10,6 @@ from typing import NamedTuple
 
 from planner.analysis.network_layout.nics import slots
 from planner.analysis.network_layout.requirements import MIN_NICS
-from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.mixed_speeds import slow_ports
 from planner.designer.port_layout import FAST_GBPS
@@ -33,6 +32,7 @@ from planner.designer.stages import (
 from planner.designer.wiring import (
     duties,
 )
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Directory, Network, Nic, Node, Storage, Switch
 from planner.rules import Level, check
 

@@ -8,13 +8,13 @@ from typing import cast
 
 from planner.analysis.network_layout.proposed_addresses import without_new_conflicts
 from planner.analysis.new_cluster import array_port_clashes, is_new_cluster, kept_arrays
-from planner.core.faults import ArgumentError, check_choice
-from planner.core.formatting import and_list, pluralize
-from planner.core.labels import version_name
-from planner.core.plan import VERSIONS, Plan
 from planner.designer import planned_changes
 from planner.designer.new_servers import with_usual_node_count
 from planner.designer.planned_changes import ChangeError
+from planner.engine.core.faults import ArgumentError, check_choice
+from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.labels import version_name
+from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.schema.fields import Version
 
 REPLACEABLE = ("servers", "array", "switches")

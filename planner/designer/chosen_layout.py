@@ -11,9 +11,6 @@ from string import ascii_uppercase
 
 from planner.analysis.network_layout.cables import TO_CLIENTS, is_cabled_directly, port_groups
 from planner.analysis.network_layout.requirements import storage_kind
-from planner.core.array_types import uses_single_subnet
-from planner.core.paths import Names, map_parts
-from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.nic_cards import nic_kind
 from planner.designer.port_layout import PATHS, Wiring, has_virtual_nics, with_storage_apart
@@ -35,6 +32,9 @@ from planner.designer.stages.storage import POOL
 from planner.designer.stages.switches import storage_switches
 from planner.designer.teaming import teaming_of, usual_teaming
 from planner.designer.wiring import without_stale_cables
+from planner.engine.core.array_types import uses_single_subnet
+from planner.engine.core.paths import Names, map_parts
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 
 STORAGE = frozenset({"storage"})

@@ -2,13 +2,13 @@
 
 from dataclasses import asdict, dataclass, replace
 
-from planner.core.assumptions import assumed_places
-from planner.core.paths import path
-from planner.core.plan import Plan
 from planner.designer.answering import answers_of, first_design, is_bare
 from planner.designer.assumptions import assume_fields, with_reason
 from planner.designer.reasons import SAN_KEPT
 from planner.designer.stages.networks import SUBNET
+from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.sizing.restarts import with_servers
 from planner.sizing.server_choice import ServerChoice, as_node
 

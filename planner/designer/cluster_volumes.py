@@ -16,17 +16,17 @@ from planner.analysis.new_cluster import (
     is_new_cluster,
     kept_arrays,
 )
-from planner.core.assumptions import is_assumed
-from planner.core.baseline import renamed_baseline
-from planner.core.derived_values import default_vm_path
-from planner.core.paths import replace_at, with_value
-from planner.core.plan import Plan
-from planner.core.renaming import rename_all_references
-from planner.core.vms import disks_by_volume
 from planner.designer.assumptions import with_guesses_of
 from planner.designer.edit import Values
 from planner.designer.new_volumes import space_taken_gib, successor_sizes, with_new_volumes
 from planner.designer.stages.storage import POOL
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.baseline import renamed_baseline
+from planner.engine.core.derived_values import default_vm_path
+from planner.engine.core.paths import replace_at, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import rename_all_references
+from planner.engine.core.vms import disks_by_volume
 from planner.engine.schema import StorageArray, Volume
 
 VOLUMES = ("storage", "volumes")

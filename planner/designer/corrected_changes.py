@@ -6,10 +6,6 @@ between these two suggestions is merged into the change, in which the user's own
 
 from dataclasses import replace
 
-from planner.core.assumptions import follow_assumed
-from planner.core.baseline import DEVICE_LISTS, retired_devices
-from planner.core.corrections import apply_corrections, rename_at_once
-from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.kept_or_new import (
     new_devices_of,
@@ -22,6 +18,10 @@ from planner.designer.stage import run_stages
 from planner.designer.stages.capacity import size_storage
 from planner.designer.stages.servers import size_nodes
 from planner.designer.suggestions import as_requested, merge_suggestions
+from planner.engine.core.assumptions import follow_assumed
+from planner.engine.core.baseline import DEVICE_LISTS, retired_devices
+from planner.engine.core.corrections import apply_corrections, rename_at_once
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, StorageArray
 
 KINDS = (Node, StorageArray)

@@ -9,9 +9,6 @@ from collections.abc import Callable, Iterable
 
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.connections.switch_links import switch_links, uplinks
-from planner.core.assumptions import reason_key
-from planner.core.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
-from planner.core.plan import VERSIONS, Plan
 from planner.designer.decision_reasons import DECISION_TEXTS, DECISIONS
 from planner.designer.reasons import (
     ESTIMATED_VCPUS,
@@ -24,6 +21,9 @@ from planner.designer.reasons import (
 from planner.designer.stages.capacity import arrays_fit, pool_fits
 from planner.designer.stages.kept_hosts import needs_compatibility
 from planner.designer.stages.servers import memory_fits, vcpus_fit
+from planner.engine.core.assumptions import reason_key
+from planner.engine.core.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
+from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.schema import Assumption, Node, StorageArray, Switch
 
 # These say where a value came from, which no edit changes.

@@ -2,8 +2,8 @@
 
 from collections.abc import Callable
 
-from planner.core.plan import Plan, at_least
 from planner.designer.nic_cards import has_mixed_cards
+from planner.engine.core.plan import Plan, at_least
 
 # Plans store these keys, so never rename one.
 DECISION_TEXTS = {

@@ -3,15 +3,15 @@
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
-from planner.core.assumptions import assumed_fields, is_assumed
-from planner.core.formatting import and_list, choice, gib, join_names, number, storage_size
-from planner.core.grouping import common
-from planner.core.paths import names_in, values_at
-from planner.core.plan import Plan
-from planner.core.rename_detection import moved_paths
-from planner.core.value_changes import ValueChange, changes_at
 from planner.designer.node_copies import has_usual_count
 from planner.designer.running_cluster import OWNED_FIELDS
+from planner.engine.core.assumptions import assumed_fields, is_assumed
+from planner.engine.core.formatting import and_list, choice, gib, join_names, number, storage_size
+from planner.engine.core.grouping import common
+from planner.engine.core.paths import names_in, values_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.rename_detection import moved_paths
+from planner.engine.core.value_changes import ValueChange, changes_at
 
 
 class Figure(NamedTuple):

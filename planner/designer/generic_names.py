@@ -9,15 +9,15 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from planner.analysis.network_layout.networks import free_name
-from planner.core.derived_values import default_title
-from planner.core.far_ends import PORT_LISTS
-from planner.core.name_series import free_names
-from planner.core.paths import map_parts, names_in, parts_at, values_at
-from planner.core.plan import Plan
-from planner.core.rename_detection import apply_renames
-from planner.core.renaming import rename_ports
 from planner.designer.questions.identity import with_renamed_nodes
 from planner.designer.wiring import VM_NETWORK
+from planner.engine.core.derived_values import default_title
+from planner.engine.core.far_ends import PORT_LISTS
+from planner.engine.core.name_series import free_names
+from planner.engine.core.paths import map_parts, names_in, parts_at, values_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.rename_detection import apply_renames
+from planner.engine.core.renaming import rename_ports
 from planner.sizing.node_size import FIRST_NODE
 
 _WORDS = """

@@ -3,12 +3,12 @@
 from collections.abc import Sequence
 
 from planner.analysis.several_clusters import names_in_use
-from planner.core.assumptions import is_assumed
-from planner.core.computer_names import computer_name
-from planner.core.kept_hosts import kept_hosts, kept_node_names
-from planner.core.name_series import free_names
-from planner.core.plan import Plan
 from planner.designer.questions.identity import with_renamed_nodes
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.computer_names import computer_name
+from planner.engine.core.kept_hosts import kept_hosts, kept_node_names
+from planner.engine.core.name_series import free_names
+from planner.engine.core.plan import Plan
 from planner.vm_moves.choices import host_computer_names
 
 

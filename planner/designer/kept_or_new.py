@@ -8,8 +8,12 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.core.assumptions import without_stale_assumptions
-from planner.core.baseline import (
+from planner.designer.assumptions import with_guesses_of
+from planner.designer.new_cluster import follow_new_cluster
+from planner.designer.new_switches import with_new_switches
+from planner.designer.planned_changes import ChangeError, replace_array, replace_servers
+from planner.engine.core.assumptions import without_stale_assumptions
+from planner.engine.core.baseline import (
     DEVICE_LISTS,
     Device,
     devices,
@@ -18,15 +22,11 @@ from planner.core.baseline import (
     start_change,
     update_devices,
 )
-from planner.core.edit_merge import merge_edits
-from planner.core.paths import part_at, replace_at
-from planner.core.plan import Plan
-from planner.core.purchase_marking import with_purchases_marked
-from planner.core.renaming import rename_all_references, without_broken_references
-from planner.designer.assumptions import with_guesses_of
-from planner.designer.new_cluster import follow_new_cluster
-from planner.designer.new_switches import with_new_switches
-from planner.designer.planned_changes import ChangeError, replace_array, replace_servers
+from planner.engine.core.edit_merge import merge_edits
+from planner.engine.core.paths import part_at, replace_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.purchase_marking import with_purchases_marked
+from planner.engine.core.renaming import rename_all_references, without_broken_references
 from planner.engine.schema import Node, StorageArray, Switch
 
 # These describe one piece of hardware, and say nothing about its replacement.

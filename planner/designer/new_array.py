@@ -11,12 +11,6 @@ from itertools import cycle
 
 from planner.analysis.connections.storage_paths import array_cables
 from planner.analysis.network_layout.cables import switches_of
-from planner.core.accepted_findings import remove_accepted
-from planner.core.array_types import uses_single_subnet
-from planner.core.assumptions import is_assumed
-from planner.core.name_series import next_name
-from planner.core.paths import path, with_value
-from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes
 from planner.designer.design import record_edit
 from planner.designer.edit import Edit
@@ -27,6 +21,12 @@ from planner.designer.stages.capacity import SMALL_VOLUMES_GIB
 from planner.designer.stages.controllers import ports_for_controllers
 from planner.designer.stages.storage import BLOCK_STORAGE, SIDES
 from planner.designer.successors import with_direct_cables_moved, with_own_addresses
+from planner.engine.core.accepted_findings import remove_accepted
+from planner.engine.core.array_types import uses_single_subnet
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import path, with_value
+from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Mpio, StorageArray, Volume
 from planner.sizing.volumes import Sizes, array_size_gib
 

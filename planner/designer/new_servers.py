@@ -10,14 +10,6 @@ from statistics import mode
 
 from planner.analysis.network_layout.cables import is_cabled_directly, port_groups
 from planner.analysis.new_cluster import is_new_cluster, replaces_all_servers
-from planner.core.accepted_findings import remove_accepted
-from planner.core.assumptions import confirm
-from planner.core.baseline import existing_device
-from planner.core.derived_values import default_iqn
-from planner.core.link_speeds import switch_port_speeds
-from planner.core.paths import is_within, map_parts, path, values_at, with_value
-from planner.core.plan import Plan, at_least
-from planner.core.renaming import rename_all_references
 from planner.designer.assumptions import assume_changes
 from planner.designer.design import record_edit
 from planner.designer.edit import Edit
@@ -33,6 +25,14 @@ from planner.designer.stages.capacity import DRIVES
 from planner.designer.stages.nodes import FEATURES
 from planner.designer.stages.storage import POOL
 from planner.designer.successors import with_direct_cables_moved, with_own_addresses
+from planner.engine.core.accepted_findings import remove_accepted
+from planner.engine.core.assumptions import confirm
+from planner.engine.core.baseline import existing_device
+from planner.engine.core.derived_values import default_iqn
+from planner.engine.core.link_speeds import switch_port_speeds
+from planner.engine.core.paths import is_within, map_parts, path, values_at, with_value
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.renaming import rename_all_references
 from planner.engine.schema import Drive, Hba, Nic, Node, Processor
 from planner.sizing.node_count import THREADS_PER_CORE
 from planner.sizing.node_size import SOCKETS, usual_node_count

@@ -4,14 +4,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from planner.analysis.capacity.volume_space import corrected_loads
-from planner.core.accepted_findings import remove_accepted
-from planner.core.derived_values import default_vm_path
-from planner.core.name_series import successor_name
-from planner.core.paths import Names, path, with_value
-from planner.core.plan import Plan
-from planner.core.renaming import rename_all_references
 from planner.designer.assumptions import assume_changes, with_entered
 from planner.designer.edit import Values
+from planner.engine.core.accepted_findings import remove_accepted
+from planner.engine.core.derived_values import default_vm_path
+from planner.engine.core.name_series import successor_name
+from planner.engine.core.paths import Names, path, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import rename_all_references
 from planner.engine.schema import Volume
 from planner.sizing.vm_volumes import volume_loads
 from planner.sizing.volumes import Sizes, least_sizes, volume_size_factor

@@ -8,13 +8,13 @@ from itertools import count, cycle, islice
 from math import ceil
 from typing import Literal, cast
 
-from planner.core.grouping import by_key
-from planner.core.kept_hosts import kept_node_names
-from planner.core.known_hardware.adapters import find_adapter
-from planner.core.name_series import extend_names
-from planner.core.paths import Names, map_parts
-from planner.core.plan import Plan, at_least
-from planner.core.similar_nodes import NodeGroup
+from planner.engine.core.grouping import by_key
+from planner.engine.core.kept_hosts import kept_node_names
+from planner.engine.core.known_hardware.adapters import find_adapter
+from planner.engine.core.name_series import extend_names
+from planner.engine.core.paths import Names, map_parts
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.similar_nodes import NodeGroup
 from planner.engine.schema import Nic, Node
 
 Rdma = Literal["none", "roce_v2", "iwarp"]

@@ -7,15 +7,6 @@ from typing import Any
 
 from planner.analysis.connections.storage_paths import array_cables
 from planner.analysis.new_cluster import is_new_cluster
-from planner.core.baseline import existing_device
-from planner.core.faults import InputError
-from planner.core.labels import version_name
-from planner.core.lifecycle import is_rolling_upgrade_path
-from planner.core.paths import with_value
-from planner.core.pending_purchases import as_change
-from planner.core.plan import VERSIONS, Plan, at_least
-from planner.core.rooms import ROOM_COUNT, rooms_of
-from planner.core.unread_nodes import unread_nodes
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.assumptions import assume_changes
 from planner.designer.move_defaults import with_usual_validation
@@ -35,6 +26,15 @@ from planner.designer.stages.inherited_settings import (
 )
 from planner.designer.stages.kept_array import has_ports_for_another_node
 from planner.designer.stages.storage import POOL
+from planner.engine.core.baseline import existing_device
+from planner.engine.core.faults import InputError
+from planner.engine.core.labels import version_name
+from planner.engine.core.lifecycle import is_rolling_upgrade_path
+from planner.engine.core.paths import with_value
+from planner.engine.core.pending_purchases import as_change
+from planner.engine.core.plan import VERSIONS, Plan, at_least
+from planner.engine.core.rooms import ROOM_COUNT, rooms_of
+from planner.engine.core.unread_nodes import unread_nodes
 from planner.engine.schema.fields import Version
 from planner.sizing.node_count import max_cluster_nodes
 from planner.sizing.pool import NESTED

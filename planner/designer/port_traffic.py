@@ -13,11 +13,11 @@ from planner.analysis.network_layout.cables import (
     port_groups,
 )
 from planner.analysis.network_layout.requirements import storage_kind
-from planner.core.assumptions import is_assumed
-from planner.core.plan import Plan
-from planner.core.rooms import has_like_rooms
 from planner.designer.nic_cards import has_like_cards
 from planner.designer.teaming import switches_open_to_vms
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import has_like_rooms
 from planner.engine.schema import Nic, Node
 
 TRAFFIC = ("management", "vm", "cluster", "live_migration", "storage")

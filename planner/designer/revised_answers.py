@@ -8,14 +8,14 @@ the two results is then taken back in the change, by a three-way merge.
 
 from dataclasses import replace
 
-from planner.core.assumptions import is_assumed
-from planner.core.baseline import DEVICE_LISTS, existing_device, retired_devices
-from planner.core.edit_merge import merge_edits
-from planner.core.merge import Conflict
-from planner.core.paths import find_part, path, replace_part
-from planner.core.plan import Plan
-from planner.core.references import reference_faults
 from planner.designer.design import design
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.baseline import DEVICE_LISTS, existing_device, retired_devices
+from planner.engine.core.edit_merge import merge_edits
+from planner.engine.core.merge import Conflict
+from planner.engine.core.paths import find_part, path, replace_part
+from planner.engine.core.plan import Plan
+from planner.engine.core.references import reference_faults
 from planner.rules import Level, check
 
 NODE_BY_NODE = frozenset({"nodes", "servers", "node_rooms", "node_cards", "node_names"})

@@ -16,10 +16,6 @@ from planner.analysis.network_layout.cables import STORAGE, TO_CLIENTS
 from planner.analysis.network_layout.networks import cluster_use_of
 from planner.analysis.network_layout.nics import nics_in_use, slots
 from planner.analysis.network_layout.suggestion import suggest_wiring
-from planner.core.grouping import by_key
-from planner.core.paths import Names, map_parts, parts_at, with_value
-from planner.core.plan import Plan
-from planner.core.renaming import rename_all_references, without_broken_references
 from planner.designer.edit import Edit
 from planner.designer.mixed_speeds import wired_on_fast_ports, with_heartbeat_on_slow_port
 from planner.designer.port_layout import Wiring, with_port_layout
@@ -34,6 +30,10 @@ from planner.designer.wiring import (
     unplug,
     with_traffic_settings,
 )
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import Names, map_parts, parts_at, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import rename_all_references, without_broken_references
 from planner.engine.schema import ArrayPort, Interface, Network
 
 

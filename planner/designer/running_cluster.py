@@ -7,14 +7,14 @@ scenario changes back to a new cluster.
 from dataclasses import replace
 from typing import Any
 
-from planner.core.assumptions import is_assumed, without_stale_assumptions
-from planner.core.baseline import renamed_baseline
-from planner.core.known_hardware.processors import is_processor_model
-from planner.core.paths import Names, find_value, map_parts, parts_at
-from planner.core.plan import Plan
-from planner.core.value_changes import changes
 from planner.designer.assumptions import assume_values, with_entered
 from planner.designer.edit import HARDWARE_BY_SIZE_FIELD, Edit
+from planner.engine.core.assumptions import is_assumed, without_stale_assumptions
+from planner.engine.core.baseline import renamed_baseline
+from planner.engine.core.known_hardware.processors import is_processor_model
+from planner.engine.core.paths import Names, find_value, map_parts, parts_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.value_changes import changes
 
 DEVICES = ("nodes/*", "switches/*", "storage/arrays/*")
 OWNED_FIELDS = tuple(f"{devices}/owned" for devices in DEVICES)

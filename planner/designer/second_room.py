@@ -5,12 +5,13 @@ from dataclasses import replace
 from typing import Any
 
 from planner.analysis.network_layout.networks import free_name
-from planner.core.assumptions import confirm, is_assumed
-from planner.core.copies import copy_as
-from planner.core.name_series import next_name
-from planner.core.paths import Names, find_value, path, with_value
-from planner.core.plan import Plan
-from planner.core.rooms import (
+from planner.designer.assumptions import assume_changes
+from planner.engine.core.assumptions import confirm, is_assumed
+from planner.engine.core.copies import copy_as
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import Names, find_value, path, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import (
     first_room_switches,
     mirror_array,
     primary_arrays,
@@ -18,8 +19,7 @@ from planner.core.rooms import (
     rooms_of,
     switch_twins,
 )
-from planner.core.value_changes import changes
-from planner.designer.assumptions import assume_changes
+from planner.engine.core.value_changes import changes
 from planner.engine.schema import SiteLink, Switch
 
 LINK_CABLES = 2

@@ -1,11 +1,11 @@
 """Carries an answer about the power feeds of the client's devices from one option to another."""
 
-from planner.core.assumptions import assumed_places, confirm, is_assumed
-from planner.core.baseline import devices
-from planner.core.guessed_hardware import LISTS
-from planner.core.paths import Names
-from planner.core.plan import Plan
 from planner.designer.assumptions import with_entered
+from planner.engine.core.assumptions import assumed_places, confirm, is_assumed
+from planner.engine.core.baseline import devices
+from planner.engine.core.guessed_hardware import LISTS
+from planner.engine.core.paths import Names
+from planner.engine.core.plan import Plan
 
 Feeds = dict[Names, tuple[str, ...]]
 

@@ -4,9 +4,9 @@ from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 from functools import cached_property
 
-from planner.core.paths import check_pattern, first_field, is_within, pattern_of
-from planner.core.plan import Plan
 from planner.designer.edit import Edit
+from planner.engine.core.paths import check_pattern, first_field, is_within, pattern_of
+from planner.engine.core.plan import Plan
 
 StageFunction = Callable[[Plan, Edit], Plan]
 

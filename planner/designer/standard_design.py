@@ -9,22 +9,22 @@ from collections.abc import Sequence
 from dataclasses import fields, is_dataclass, replace
 from typing import Any
 
-from planner.core.assumptions import (
-    is_assumed,
-    without_garbled_assumptions,
-    without_stale_assumptions,
-)
-from planner.core.known_hardware.processors import is_processor_model
-from planner.core.paths import Names, map_parts, parts_at
-from planner.core.plan import Plan
-from planner.core.plan_templates import for_other_clients
-from planner.core.renaming import without_broken_references
-from planner.core.structure import is_part_list
 from planner.designer.assumptions import assume_fields, assume_values, with_reason
 from planner.designer.edit import HARDWARE_BY_SIZE_FIELD
 from planner.designer.generic_names import with_generic_names
 from planner.designer.node_copies import NODE_NAME_FIELD, has_usual_count
 from planner.designer.reasons import USUAL_NODE_COUNT
+from planner.engine.core.assumptions import (
+    is_assumed,
+    without_garbled_assumptions,
+    without_stale_assumptions,
+)
+from planner.engine.core.known_hardware.processors import is_processor_model
+from planner.engine.core.paths import Names, map_parts, parts_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.plan_templates import for_other_clients
+from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.structure import is_part_list
 from planner.engine.schema import Volume
 
 _ADAPTER = "name card port model speed_gbps certification driver firmware"

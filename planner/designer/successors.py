@@ -8,12 +8,16 @@ from planner.analysis.connections.direct_cables import direct_partners
 from planner.analysis.network_layout.proposed_addresses import with_addresses
 from planner.analysis.new_cluster import address_clashes, switch_port_clashes
 from planner.analysis.several_clusters import reserved_names
-from planner.core.accepted_findings import remove_accepted
-from planner.core.assumptions import follow_assumed, is_assumed
-from planner.core.baseline import DEVICE_LISTS, existing_device, retired_devices
-from planner.core.copies import copy_as
-from planner.core.name_series import successor_name
-from planner.core.paths import (
+from planner.designer.assumptions import assume_changes, assume_values
+from planner.designer.edit import Edit
+from planner.designer.port_patterns import PORTS
+from planner.designer.stages.cable_ends import number_switch_ports
+from planner.engine.core.accepted_findings import remove_accepted
+from planner.engine.core.assumptions import follow_assumed, is_assumed
+from planner.engine.core.baseline import DEVICE_LISTS, existing_device, retired_devices
+from planner.engine.core.copies import copy_as
+from planner.engine.core.name_series import successor_name
+from planner.engine.core.paths import (
     Names,
     Position,
     find_item,
@@ -24,12 +28,8 @@ from planner.core.paths import (
     pattern_of,
     replace_at,
 )
-from planner.core.plan import Plan
-from planner.core.rename_detection import apply_renames
-from planner.designer.assumptions import assume_changes, assume_values
-from planner.designer.edit import Edit
-from planner.designer.port_patterns import PORTS
-from planner.designer.stages.cable_ends import number_switch_ports
+from planner.engine.core.plan import Plan
+from planner.engine.core.rename_detection import apply_renames
 from planner.engine.schema import Hba, Node
 
 

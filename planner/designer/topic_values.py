@@ -7,8 +7,8 @@ from collections import Counter
 from collections.abc import Iterable
 from ipaddress import ip_network
 
-from planner.core.assumptions import assumed_places
-from planner.core.formatting import (
+from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.formatting import (
     TIMES,
     choice,
     gbps,
@@ -20,11 +20,11 @@ from planner.core.formatting import (
     pluralize,
     tb,
 )
-from planner.core.labels import version_name
-from planner.core.name_ranges import name_ranges
-from planner.core.paths import path
-from planner.core.plan import Plan, at_least
-from planner.core.rooms import primary_arrays, room_routes
+from planner.engine.core.labels import version_name
+from planner.engine.core.name_ranges import name_ranges
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.rooms import primary_arrays, room_routes
 from planner.engine.schema import Node
 
 NOT_SET = "Not set"

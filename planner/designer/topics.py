@@ -3,15 +3,15 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from planner.core.assumptions import assumed_places
-from planner.core.grouping import by_key
-from planner.core.labels import label
-from planner.core.paths import names_in
-from planner.core.plan import Plan
 from planner.designer import topic_values as values
 from planner.designer.current_reasons import current_reason
 from planner.designer.reasons import Sort
 from planner.designer.running_cluster import OWNED_FIELDS
+from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.grouping import by_key
+from planner.engine.core.labels import label
+from planner.engine.core.paths import names_in
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Assumption
 
 

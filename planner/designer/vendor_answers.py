@@ -4,10 +4,10 @@ from dataclasses import replace
 
 from planner.analysis.connections.port_speeds import array_link_speed
 from planner.analysis.connections.storage_paths import has_direct_cables
-from planner.core.hardware import model_name
-from planner.core.model_changes import is_other_model
-from planner.core.paths import Names, map_parts
-from planner.core.plan import Plan
+from planner.engine.core.hardware import model_name
+from planner.engine.core.model_changes import is_other_model
+from planner.engine.core.paths import Names, map_parts
+from planner.engine.core.plan import Plan
 from planner.engine.schema import StorageArray
 
 

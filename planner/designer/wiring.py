@@ -11,13 +11,13 @@ from planner.analysis.network_layout.networks import with_weights
 from planner.analysis.network_layout.nics import nics_in_use
 from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.analysis.network_layout.suggestion import suggest_wiring
-from planner.core.paths import Names, map_parts, parts_at, with_value
-from planner.core.plan import Plan
-from planner.core.renaming import without_broken_references
-from planner.core.value_changes import changes
 from planner.designer.edit import Edit
 from planner.designer.nic_cards import nic_kind
 from planner.designer.port_patterns import NICS
+from planner.engine.core.paths import Names, map_parts, parts_at, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.value_changes import changes
 from planner.engine.schema import ArrayPort, Hba, Network, Nic, Node
 
 # A private network carries only this traffic. It exists because of the layout, so a new layout may

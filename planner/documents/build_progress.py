@@ -12,10 +12,6 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from planner.change_plan.new_cluster.fixed_waves import wave_in_key
-from planner.core.formatting import pluralize
-from planner.core.kept_hosts import kept_hosts
-from planner.core.plan import Plan
-from planner.core.project_dates import ProjectDates
 from planner.documents.acceptance.numbered import LETTER, numbered_tests
 from planner.documents.acceptance.rounds import Round, rounds_of
 from planner.documents.build_steps import BUILD_LETTER, BuildStage, Step
@@ -33,6 +29,10 @@ from planner.documents.build_steps.replica_steps import PREPARE_STEP
 from planner.documents.change_steps.storage_migration import BATCH_STEP, MOVE_STEP
 from planner.documents.content.document_info import Attempt
 from planner.documents.work import work_stages
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.plan import Plan
+from planner.engine.core.project_dates import ProjectDates
 from planner.engine.former_wording.released_titles import (
     SPLIT_FROM,
     SUCCESSORS,

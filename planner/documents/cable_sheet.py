@@ -21,18 +21,18 @@ from planner.analysis.connections.direct_cables import (
 from planner.analysis.connections.port_numbers import ports_by_switch
 from planner.analysis.connections.port_speeds import port_speed
 from planner.analysis.connections.racks import Device, in_rack_order
-from planner.core.formatting import UNDECIDED
-from planner.core.grouping import by_key
-from planner.core.host_ports import card_text, is_direct
-from planner.core.labels import choices
-from planner.core.paths import part_at
-from planner.core.plan import Plan
 from planner.documents.build_steps.beside_cluster import printed_plan
 from planner.documents.build_steps.switch_ports import (
     carried_networks,
     vlan_and_name,
 )
 from planner.documents.chapters.configuration import switch_port_text
+from planner.engine.core.formatting import UNDECIDED
+from planner.engine.core.grouping import by_key
+from planner.engine.core.host_ports import card_text, is_direct
+from planner.engine.core.labels import choices
+from planner.engine.core.paths import part_at
+from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 from planner.importers.build_workbook.layout import Cell, SheetLayout, cells_to_fill
 

@@ -4,11 +4,11 @@ from collections.abc import Iterator
 from dataclasses import fields, replace
 from typing import Any
 
-from planner.core.assumptions import assumed_places, is_assumed
-from planner.core.caching import once_per_plan
-from planner.core.paths import Names, map_parts, names_in, owner_class
-from planner.core.plan import Plan
-from planner.core.structure import UNSET
+from planner.engine.core.assumptions import assumed_places, is_assumed
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.paths import Names, map_parts, names_in, owner_class
+from planner.engine.core.plan import Plan
+from planner.engine.core.structure import UNSET
 
 # Assumed values that stay, because other values make no sense without them, by how documents
 # refer to them.

@@ -4,9 +4,9 @@ from dataclasses import dataclass
 
 from planner.change_plan import Task, dated_tasks
 from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
-from planner.core.kept_hosts import kept_hosts
-from planner.core.plan import Plan
-from planner.core.project_dates import ProjectDates
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.plan import Plan
+from planner.engine.core.project_dates import ProjectDates
 
 
 @dataclass(frozen=True, slots=True)

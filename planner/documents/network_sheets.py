@@ -6,15 +6,15 @@ from planner.analysis.connections.storage_paths import paths
 from planner.analysis.connections.subnets import subnet_uses
 from planner.analysis.connections.switch_links import switch_links
 from planner.analysis.connections.switch_networks import link_networks
-from planner.core.formatting import and_list
-from planner.core.grouping import by_key
-from planner.core.name_ranges import name_ranges, natural_sorted
-from planner.core.plan import Plan
-from planner.core.traffic_classes import TrafficClasses, roce_nics, traffic_classes
 from planner.documents.prerequisites.network import ROCE_SHEET
 from planner.documents.prerequisites.openings import openings
 from planner.documents.prerequisites.switch_links import carries_roce
 from planner.documents.turn_column import with_turn_column
+from planner.engine.core.formatting import and_list
+from planner.engine.core.grouping import by_key
+from planner.engine.core.name_ranges import name_ranges, natural_sorted
+from planner.engine.core.plan import Plan
+from planner.engine.core.traffic_classes import TrafficClasses, roce_nics, traffic_classes
 from planner.importers.build_workbook.layout import Cell, SheetLayout
 from planner.rules.queries.network import roce_file_server_ports
 

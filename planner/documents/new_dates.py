@@ -5,8 +5,6 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from planner.change_plan.timetable import date_range
-from planner.core.branding import readable_colour
-from planner.core.formatting import date
 from planner.documents.client_answer import NO_SPACES
 from planner.documents.content.blocks import (
     Block,
@@ -20,6 +18,8 @@ from planner.documents.content.blocks import (
 from planner.documents.content.document import ACCENT, Document, change_texts, clean_texts
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.date_style import month_first
+from planner.engine.core.branding import readable_colour
+from planner.engine.core.formatting import date
 from planner.offers.published import OfferedWork
 from planner.offers.schedule import calendar
 from planner.offers.schema import Offer

@@ -2,8 +2,8 @@
 
 from typing import NamedTuple
 
-from planner.core.plan import Plan
 from planner.documents.build_steps.beside_cluster import has_only_tasks
+from planner.engine.core.plan import Plan
 
 
 class Part(NamedTuple):

@@ -4,11 +4,11 @@ from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
 from planner.analysis.connections.racks import Device, height_of
-from planner.core.backup import sells_backup
-from planner.core.hosted_arrays import physical_arrays
-from planner.core.known_hardware.servers import find_server
-from planner.core.ownership import with_ownership
-from planner.core.plan import Plan
+from planner.engine.core.backup import sells_backup
+from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.known_hardware.servers import find_server
+from planner.engine.core.ownership import with_ownership
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, OtherServer, StorageArray, Switch
 from planner.offers.clusters import clusters_of
 from planner.offers.other_servers import other_server

@@ -9,9 +9,9 @@ from planner.analysis.connections.port_numbers import SwitchPort, ports_by_switc
 from planner.analysis.connections.storage_paths import stack_of
 from planner.analysis.connections.switch_links import SwitchLink, Uplink, switch_links, uplinks
 from planner.analysis.failures import Component
-from planner.core.baseline import Device, devices, existing_device, renamed_baseline
-from planner.core.hosted_arrays import physical_arrays
-from planner.core.plan import Plan
+from planner.engine.core.baseline import Device, devices, existing_device, renamed_baseline
+from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, StorageArray, Switch
 from planner.offers.owned_cables import is_owned_cable
 

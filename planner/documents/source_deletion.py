@@ -8,9 +8,9 @@ from planner.change_plan.kept_hosts.work import ReuseHost
 from planner.change_plan.new_cluster.fixed_waves import wave_in_key, waves_in_keys
 from planner.change_plan.new_cluster.successors import vm_successors
 from planner.change_plan.work import RetireCluster, RetireHosts
-from planner.core.formatting import pluralize
-from planner.core.plan import Plan
 from planner.documents.build_progress import Task
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.plan import Plan
 
 DELETING_WORK = (RetireHosts, RetireCluster, ReuseHost)
 

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from planner.core.formatting import and_list
-from planner.core.kept_hosts import kept_hosts
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.plan import Plan
 from planner.importers.build_workbook.layout import Cell, SheetLayout
 
 

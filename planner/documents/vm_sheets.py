@@ -2,11 +2,11 @@
 
 from itertools import cycle
 
-from planner.core.labels import choices
-from planner.core.plan import Plan
-from planner.core.vms import split_by_volume, volumes_of
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.vm_data import vm_names
+from planner.engine.core.labels import choices
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import split_by_volume, volumes_of
 from planner.engine.schema import Vm
 from planner.importers.build_workbook.layout import Cell, SheetLayout
 

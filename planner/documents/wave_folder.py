@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 
 from planner.change_plan import change_plan
-from planner.core.plan import Plan
 from planner.documents.build_steps.kept_hosts.states import (
     first_cluster,
     remaining_hosts,
@@ -20,6 +19,7 @@ from planner.documents.change_steps import way_back_steps
 from planner.documents.change_steps.new_cluster import wave_route
 from planner.documents.change_steps.procedures import transition
 from planner.documents.work import work_stages
+from planner.engine.core.plan import Plan
 
 README = """\
 HOW TO USE THESE SCRIPTS

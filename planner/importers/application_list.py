@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from planner.core.amounts import NO_ANSWER
-from planner.core.formatting import and_list, join_names, pluralize
+from planner.engine.core.amounts import NO_ANSWER
+from planner.engine.core.formatting import and_list, join_names, pluralize
 from planner.importers.column_headers import plain_header, read_headers
 from planner.importers.columns import short_line, text_at
 from planner.importers.hardware_list import FaultyListError, ListFault, read_list_sheets

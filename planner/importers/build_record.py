@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from planner import sandbox
-from planner.core.formatting import and_list, pluralize
+from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.schema.fields import printable_text
 from planner.importers.column_headers import plain_header
 from planner.importers.columns import LONGEST, Row

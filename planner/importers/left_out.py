@@ -5,7 +5,7 @@ import re
 from collections.abc import Sequence
 from string import ascii_letters
 
-from planner.core.amounts import possible_values
+from planner.engine.core.amounts import possible_values
 from planner.importers.column_headers import plain_header
 from planner.importers.columns import Row, amount_at, text_at, texts_of
 

@@ -3,8 +3,8 @@
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-from planner.core.amounts import AmountReader, unambiguous_text
-from planner.core.formatting import and_list
+from planner.engine.core.amounts import AmountReader, unambiguous_text
+from planner.engine.core.formatting import and_list
 from planner.importers.column_headers import MAX_HEADER_ROW, ColumnHeader, plain_header
 from planner.importers.columns import text_at
 from planner.importers.import_report import (

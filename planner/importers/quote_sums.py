@@ -9,8 +9,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import accumulate, combinations, groupby, takewhile
 from typing import Literal, NamedTuple
 
-from planner.core.grouping import by_key
-from planner.core.money import CURRENCY
+from planner.engine.core.grouping import by_key
+from planner.engine.core.money import CURRENCY
 from planner.importers.quote_headers import DISCOUNT, NET, TAX
 from planner.importers.quotes import Columns, Quote, QuoteRow
 

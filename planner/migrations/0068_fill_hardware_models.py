@@ -6,7 +6,7 @@ import zlib
 
 from django.db import migrations
 
-from planner.core.sections import plan_from_sections
+from planner.engine.core.sections import plan_from_sections
 from planner.models.sections import section_from_text
 from planner.services.plans.hardware_rows import hardware_rows
 

@@ -9,10 +9,10 @@ from typing import Any
 from django.apps import apps
 from django.db import models
 
-from planner.core import sections
-from planner.core.caching import cache_for_process
-from planner.core.plan import Plan
-from planner.core.structure import field_annotations
+from planner.engine.core import sections
+from planner.engine.core.caching import cache_for_process
+from planner.engine.core.plan import Plan
+from planner.engine.core.structure import field_annotations
 from planner.engine.schema import Node
 from planner.engine.schema.field_info import STRICT
 from planner.plan_json import part_from_text

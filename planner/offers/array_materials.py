@@ -8,14 +8,14 @@ from planner.analysis.connections.cable_counts import MEDIA
 from planner.analysis.connections.file_servers import needs_lan_connection
 from planner.analysis.connections.port_speeds import array_link_speed, array_speed
 from planner.analysis.connections.storage_paths import has_direct_cables
-from planner.core.formatting import (
+from planner.engine.core.formatting import (
     gbps,
     pluralize,
     storage_size,
 )
-from planner.core.hosted_arrays import is_hosted
-from planner.core.ownership import existing_array
-from planner.core.plan import Plan
+from planner.engine.core.hosted_arrays import is_hosted
+from planner.engine.core.ownership import existing_array
+from planner.engine.core.plan import Plan
 from planner.engine.schema import StorageArray
 from planner.offers.connectors import port_type
 from planner.offers.materials import (

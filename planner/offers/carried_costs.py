@@ -6,7 +6,7 @@ The costs are derived on reading, so no stored key changes.
 from collections.abc import Mapping
 from dataclasses import replace
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.offers.cost_edits import has_listed_cost, listed_key
 from planner.offers.margin import Costs, cost_key
 from planner.offers.pieces import priced_quantities

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, fields
 
 from planner import plan_json
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -5,8 +5,8 @@ from dataclasses import replace
 from datetime import date
 from itertools import islice
 
-from planner.core.project_dates import Milestone
-from planner.core.working_days import DAY, WorkingDays
+from planner.engine.core.project_dates import Milestone
+from planner.engine.core.working_days import DAY, WorkingDays
 from planner.offers.clauses import Clause
 from planner.offers.schedule import Calendar, PlannedPhase, calendar
 from planner.offers.schema import Offer, Phase

@@ -6,14 +6,14 @@ from collections.abc import Iterator
 from planner.analysis.capacity.license_versions import oldest_license_version
 from planner.analysis.capacity.licenses import guests_per_license_set, licenses, max_guests_by_node
 from planner.analysis.capacity.owned_licenses import cores_for_growth, retires_servers
-from planner.core.assumptions import has_assumed_growth
-from planner.core.formatting import (
+from planner.engine.core.assumptions import has_assumed_growth
+from planner.engine.core.formatting import (
     and_list,
     number,
     pluralize,
 )
-from planner.core.labels import version_name
-from planner.core.plan import VERSIONS, Plan
+from planner.engine.core.labels import version_name
+from planner.engine.core.plan import VERSIONS, Plan
 from planner.offers.licenses import (
     CORES_IN_A_PACK,
     DESKTOPS,

@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from planner.analysis.capacity.license_needs import LicenseNeed
 from planner.analysis.capacity.licenses import desktops
 from planner.analysis.capacity.owned_licenses import licensed_cluster, planned_shortfalls
-from planner.core.caching import once_per_plan
-from planner.core.formatting import pluralize
-from planner.core.guessed_hardware import owns_servers
-from planner.core.plan import Plan, at_least
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.guessed_hardware import owns_servers
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema.fields import Edition
 from planner.offers.schema import Piece
 

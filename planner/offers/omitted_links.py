@@ -12,8 +12,8 @@ from planner.analysis.connections.switch_networks import (
     lacks_link,
     switches_by_network,
 )
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan
 
 
 @once_per_plan

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from math import ceil
 from typing import Literal
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.offers.pieces import count_of, is_counted, priced_quantities
 from planner.offers.prices import sums
 from planner.offers.schema import DESIGN, Group, Offer, Piece, Price

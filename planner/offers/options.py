@@ -3,9 +3,9 @@
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
-from planner.core.grouping import by_key
-from planner.core.pending_purchases import has_pending_purchases
-from planner.core.plan import Plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.pending_purchases import has_pending_purchases
+from planner.engine.core.plan import Plan
 from planner.offers.schema import Amounts, Offer, Phase, Price
 
 

@@ -1,6 +1,6 @@
 """Finds what a plan says about the servers that it buys beside the cluster."""
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import OtherServer
 from planner.engine.schema.purchases import ServerRole
 from planner.offers.clusters import clusters_of

@@ -8,10 +8,10 @@ from planner.analysis.connections.cable_counts import CableKind, cable_counts, c
 from planner.analysis.connections.cabled_ports import BMC, CabledPort
 from planner.analysis.connections.direct_cables import direct_partners
 from planner.analysis.failures.components import powered_components
-from planner.core.baseline import existing_device, retired_devices
-from planner.core.ownership import added_cards
-from planner.core.paths import part_at
-from planner.core.plan import Plan
+from planner.engine.core.baseline import existing_device, retired_devices
+from planner.engine.core.ownership import added_cards
+from planner.engine.core.paths import part_at
+from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Hba, Nic, Node, StorageArray, Switch
 
 

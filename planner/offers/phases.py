@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Literal
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
 from planner.offers.name_keywords import PhaseKind

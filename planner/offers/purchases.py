@@ -9,8 +9,8 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from planner.analysis.failures.phrases import names_text
-from planner.core.added_parts import is_uncertified
-from planner.core.baseline import (
+from planner.engine.core.added_parts import is_uncertified
+from planner.engine.core.baseline import (
     Device,
     devices,
     existing_device,
@@ -19,14 +19,14 @@ from planner.core.baseline import (
     with_renames_recorded,
     without_baseline,
 )
-from planner.core.formatting import and_list, gbps, gib, number, pluralize, storage_size
-from planner.core.grouping import by_key
-from planner.core.host_ports import physical_port
-from planner.core.known_hardware.nodes import is_sold_used
-from planner.core.known_hardware.tables import VENDOR_NAMES
-from planner.core.labels import lower_first
-from planner.core.ownership import with_ownership
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list, gbps, gib, number, pluralize, storage_size
+from planner.engine.core.grouping import by_key
+from planner.engine.core.host_ports import physical_port
+from planner.engine.core.known_hardware.nodes import is_sold_used
+from planner.engine.core.known_hardware.tables import VENDOR_NAMES
+from planner.engine.core.labels import lower_first
+from planner.engine.core.ownership import with_ownership
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba, Nic, Node, Switch
 from planner.offers.backup_materials import backup_lines
 from planner.offers.bill_of_materials import (

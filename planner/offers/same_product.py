@@ -8,9 +8,9 @@ from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import combinations, product
 
-from planner.core.grouping import by_key
-from planner.core.host_ports import ports
-from planner.core.plan import Plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.host_ports import ports
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba, Nic, Node, StorageArray, Switch
 from planner.offers.clusters import clusters_of
 from planner.offers.pieces import Hardware, hardware, server_piece, switch_piece

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import Literal
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.offers.clusters import clusters_of
 from planner.offers.schema import Offer
 from planner.offers.scope_keywords import MIGRATING, names_migration

@@ -7,7 +7,7 @@ so changing them changes what stored offers promise. With a ``scope``, they remo
 import re
 from dataclasses import dataclass
 
-from planner.core.formatting import and_list
+from planner.engine.core.formatting import and_list
 from planner.offers.clauses import Clause
 from planner.offers.name_keywords import PhaseKind, infer_phase_kinds
 from planner.offers.schema import Offer, Phase

@@ -16,11 +16,11 @@ from planner.analysis.connections.switch_networks import (
     needs_flow_control,
     switch_mtu,
 )
-from planner.core.formatting import NARROW, and_list, gbps, number, pluralize
-from planner.core.hosted_arrays import physical_arrays
-from planner.core.link_speeds import suitable_model
-from planner.core.plan import Plan
-from planner.core.rooms import site_noun
+from planner.engine.core.formatting import NARROW, and_list, gbps, number, pluralize
+from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.link_speeds import suitable_model
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import site_noun
 from planner.engine.schema import Switch
 from planner.offers.connectors import connector, fits, port_type
 from planner.offers.materials import Material, join_details

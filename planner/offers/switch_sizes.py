@@ -9,11 +9,11 @@ from planner.analysis.connections.cable_counts import CableKind, cable_kinds, sw
 from planner.analysis.connections.joining_links import CABLES_PER_LINK
 from planner.analysis.connections.port_speeds import port_speed
 from planner.analysis.connections.switch_networks import linked_groups
-from planner.core.baseline import is_client_hardware
-from planner.core.caching import once_per_plan
-from planner.core.grouping import by_key
-from planner.core.link_speeds import ports_on
-from planner.core.plan import Plan
+from planner.engine.core.baseline import is_client_hardware
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.link_speeds import ports_on
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Switch
 from planner.offers.omitted_links import omitted_links
 

@@ -8,8 +8,8 @@ from collections import Counter
 from planner.analysis.connections.cable_counts import CableKind
 from planner.analysis.connections.port_speeds import switch_speed
 from planner.analysis.new_cluster import is_new_cluster
-from planner.core.baseline import existing_device, retired_devices
-from planner.core.plan import Plan
+from planner.engine.core.baseline import existing_device, retired_devices
+from planner.engine.core.plan import Plan
 
 
 def temporary_cables(plan: Plan) -> Counter[CableKind]:

@@ -9,9 +9,9 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from planner.analysis.failures.phrases import names_text
-from planner.core.paths import Names
-from planner.core.plan import Plan
 from planner.designer.change_request import ChangeRequest
+from planner.engine.core.paths import Names
+from planner.engine.core.plan import Plan
 from planner.offers.purchases import Purchase
 from planner.rules import Finding
 

@@ -8,15 +8,15 @@ from functools import partial
 from planner.analysis.network_layout.proposed_addresses import with_addresses, without_new_conflicts
 from planner.analysis.new_cluster import is_new_cluster, replaces_all_servers
 from planner.change_plan.upgrade_methods import preferred_method
-from planner.core.assumptions import is_assumed
-from planner.core.baseline import DEVICE_LISTS, retired_devices
-from planner.core.paths import Names, PartIndex, Position, names_at, part_at
-from planner.core.plan import Plan
-from planner.core.purchase_marking import with_upgrades_marked
-from planner.core.references import reference_faults
-from planner.core.value_changes import changes
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.design import as_entered
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.baseline import DEVICE_LISTS, retired_devices
+from planner.engine.core.paths import Names, PartIndex, Position, names_at, part_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.purchase_marking import with_upgrades_marked
+from planner.engine.core.references import reference_faults
+from planner.engine.core.value_changes import changes
 from planner.engine.schema import Interface
 from planner.engine.schema.work import UpgradeMethod
 from planner.offers.licenses import single_licenses

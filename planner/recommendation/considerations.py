@@ -8,13 +8,13 @@ from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
 from planner.analysis.failures.phrases import names_text
-from planner.core.formatting import gbps, pluralize
-from planner.core.grouping import by_key
-from planner.core.guessed_hardware import guessed_topics
-from planner.core.labels import version_name
-from planner.core.ownership import added_cards, with_ownership
-from planner.core.plan import VERSIONS, Plan, at_least
 from planner.designer.port_layout import FAST_GBPS
+from planner.engine.core.formatting import gbps, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.guessed_hardware import guessed_topics
+from planner.engine.core.labels import version_name
+from planner.engine.core.ownership import added_cards, with_ownership
+from planner.engine.core.plan import VERSIONS, Plan, at_least
 from planner.recommendation.costs import is_datacenter_cheaper
 from planner.recommendation.goals import EXTENDED_SUPPORT
 from planner.recommendation.remedies.network import SWITCH_RULES

@@ -7,12 +7,12 @@ the proportions matter. They are estimates, not taken from any vendor's price li
 from collections.abc import Sequence
 
 from planner.analysis.capacity.owned_licenses import in_edition
-from planner.core.added_parts import cards_of
-from planner.core.assumptions import is_assumed
-from planner.core.caching import once_per_plan
-from planner.core.formatting import gib_to_tb
-from planner.core.ownership import added_cards, with_ownership
-from planner.core.plan import Plan
+from planner.engine.core.added_parts import cards_of
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.formatting import gib_to_tb
+from planner.engine.core.ownership import added_cards, with_ownership
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba, Nic, Node
 from planner.offers.licenses import CORES_IN_A_PACK, is_pack, single_licenses
 from planner.offers.pieces import MEDIA, Hardware, hardware

@@ -4,9 +4,9 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.core.formatting import and_list
-from planner.core.labels import lower_first
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list
+from planner.engine.core.labels import lower_first
+from planner.engine.core.plan import Plan
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.goals import SLOW_PAIR
 from planner.recommendation.trial import Trial, fault_key

@@ -14,9 +14,9 @@ from dataclasses import replace
 from itertools import takewhile
 
 from planner.analysis.capacity.memory import memory_after_failures
-from planner.core.assumptions import has_assumed_growth
-from planner.core.formatting import gib, pluralize
-from planner.core.plan import Plan
+from planner.engine.core.assumptions import has_assumed_growth
+from planner.engine.core.formatting import gib, pluralize
+from planner.engine.core.plan import Plan
 from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.premises import (
     SIZE_RULES,

@@ -4,8 +4,8 @@ from collections.abc import Collection
 from dataclasses import dataclass
 
 from planner.analysis.network_atc import uses_network_atc
-from planner.core.baseline import devices
-from planner.core.plan import Plan
+from planner.engine.core.baseline import devices
+from planner.engine.core.plan import Plan
 from planner.recommendation.server_age import is_past_upgrading
 from planner.recommendation.urgency import needs_change
 from planner.rules import Finding, Report

@@ -3,13 +3,13 @@
 from planner.analysis.failures import Component, simulate_failure
 from planner.analysis.failures.current_faults import already_down
 from planner.analysis.failures.effects import Outage
-from planner.core.formatting import date, pluralize
-from planner.core.guessed_hardware import guessed_topics
-from planner.core.health import current_faults, fault_heading, was_found_healthy
-from planner.core.open_cabling import (
+from planner.engine.core.formatting import date, pluralize
+from planner.engine.core.guessed_hardware import guessed_topics
+from planner.engine.core.health import current_faults, fault_heading, was_found_healthy
+from planner.engine.core.open_cabling import (
     switch_questions,
 )
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.recommendation.urgency import needs_change
 from planner.rules import Level, Report
 from planner.rules.causes import CARDS

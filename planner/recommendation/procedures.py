@@ -9,7 +9,7 @@ from planner.change_plan.routines import Routine
 from planner.change_plan.starting_point import starting_point
 from planner.change_plan.vm_files import FIXED_AT_CREATION
 from planner.change_plan.work import Manual
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.recommendation.trial import Trial
 
 NO_PROCEDURE = (

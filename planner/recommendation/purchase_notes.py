@@ -4,10 +4,10 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from planner.analysis.capacity.license_needs import MAX_STANDARD_SETS
-from planner.core.baseline import retired_devices
-from planner.core.formatting import and_list
-from planner.core.grouping import by_key
-from planner.core.plan import VERSIONS, Plan
+from planner.engine.core.baseline import retired_devices
+from planner.engine.core.formatting import and_list
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.schema import Node, Switch
 from planner.offers.licenses import is_pack, single_licenses
 from planner.offers.pieces import hardware, priced_ports

@@ -10,10 +10,10 @@ from typing import Any
 from planner.change_plan import change_plan
 from planner.change_plan.guesses import OpenGuess, open_guesses
 from planner.change_plan.guesses.headroom import with_headroom
-from planner.core.faults import check_choice
-from planner.core.health import describe_fault, remedy_for, serious_faults
-from planner.core.pending_purchases import with_marks
-from planner.core.plan import Plan
+from planner.engine.core.faults import check_choice
+from planner.engine.core.health import describe_fault, remedy_for, serious_faults
+from planner.engine.core.pending_purchases import with_marks
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Observation
 from planner.offers.purchases import purchases
 from planner.recommendation.change import RecommendedChange, Step

@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 
 from planner.analysis.failures.phrases import names_text
-from planner.core.known_hardware.nodes import is_old
-from planner.core.plan import Plan, at_least
+from planner.engine.core.known_hardware.nodes import is_old
+from planner.engine.core.plan import Plan, at_least
 
 
 def old_servers(plan: Plan) -> list[str]:

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from functools import cache, lru_cache
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.recommendation.remedies import all_remedies
 from planner.recommendation.result import Recommendation
 from planner.recommendation.search import first_trial, recommend_from

@@ -8,11 +8,11 @@ from dataclasses import replace
 
 from planner.analysis.connections.cabled_ports import cabled_ports
 from planner.analysis.connections.port_numbers import ports_by_switch, with_port_numbers
-from planner.core.name_series import next_name
-from planner.core.paths import Names, map_parts, parts_at
-from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes
 from planner.designer.port_patterns import PORTS
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import Names, map_parts, parts_at
+from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Hba, Nic
 
 Port = Nic | Hba | ArrayPort

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import NamedTuple
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.offers.purchases import Purchase, purchases_by_step
 from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.costs import hardware_cost

@@ -12,10 +12,10 @@ from planner.analysis.connections.storage_paths import (
     storage_ports,
 )
 from planner.analysis.failures.single_points import single_points
-from planner.core.grouping import by_key
-from planner.core.paths import path
-from planner.core.plan import Plan
-from planner.core.standby import active_ports
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
+from planner.engine.core.standby import active_ports
 from planner.engine.schema import Node
 from planner.rules.base import array_subject
 from planner.rules.checks.failures.survival import teams_on_one_switch

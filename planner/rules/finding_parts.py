@@ -4,9 +4,9 @@ from collections.abc import Iterable, Iterator
 
 from planner.analysis.connections.storage_paths import storage_ports
 from planner.analysis.failures.single_points import single_points, storage_network_points
-from planner.core.host_ports import ports
-from planner.core.paths import names_in, path
-from planner.core.plan import Plan
+from planner.engine.core.host_ports import ports
+from planner.engine.core.paths import names_in, path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba, Nic, Node
 from planner.rules.queries.network import carrying
 from planner.rules.report import Finding

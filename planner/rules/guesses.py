@@ -1,7 +1,7 @@
 """Turns a shortage that only the assumed growth or vCPU limit causes into an open question."""
 
 from planner.analysis.capacity.guessed_demands import LIMIT, eased
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.rules.base import Problem, Rule, Unknown
 
 CORES_RULE = "processors.too-many-vcpus-after-failures"

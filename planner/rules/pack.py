@@ -7,13 +7,13 @@ import hashlib
 from functools import cache
 from pathlib import Path
 
-from planner.core.lifecycle import last_lifecycle_change
+from planner.engine.core.lifecycle import last_lifecycle_change
 from planner.paths import PACKAGE, source_files
 from planner.rules.base import PACK_DATE
 
 PACK_FOLDERS = (
     "planner/analysis",
-    "planner/core",
+    "planner/engine/core",
     "planner/data",
     "planner/engine/former_wording",
     "planner/rules",

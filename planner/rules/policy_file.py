@@ -5,8 +5,8 @@ from collections.abc import Collection, Iterator, Mapping
 from difflib import get_close_matches
 from typing import Any
 
-from planner.core.faults import FieldFault, InputError
-from planner.core.formatting import and_list
+from planner.engine.core.faults import FieldFault, InputError
+from planner.engine.core.formatting import and_list
 from planner.rules.base import RULES, Level
 from planner.rules.team_policy import TeamPolicy
 

@@ -1,7 +1,7 @@
 """Identifies the findings that hold only if a running cluster's ports are used as assumed."""
 
-from planner.core.guessed_hardware import has_guessed_layout
-from planner.core.plan import Plan
+from planner.engine.core.guessed_hardware import has_guessed_layout
+from planner.engine.core.plan import Plan
 from planner.rules.causes import nodes_of
 from planner.rules.report import Finding
 

@@ -9,8 +9,8 @@ from planner.analysis.failures.assessment import assess
 from planner.analysis.failures.components import Component
 from planner.analysis.failures.single_points import worse_than_failover
 from planner.analysis.failures.vm_outcomes import SharedResults
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.rules.base import Level
 from planner.rules.causes import CARDS, PORTS, Cause, group_by_cause, nodes_of
 from planner.rules.checks.failures.survival import switch_label

@@ -9,10 +9,10 @@ from functools import cached_property
 from typing import Any, Literal
 
 from planner.analysis.capacity.guessed_demands import eased, with_easing_of, with_limit
-from planner.core.faults import check_choice
-from planner.core.paths import names_in
-from planner.core.plan import Plan
-from planner.core.subject_labels import question_key, subject_label
+from planner.engine.core.faults import check_choice
+from planner.engine.core.paths import names_in
+from planner.engine.core.plan import Plan
+from planner.engine.core.subject_labels import question_key, subject_label
 from planner.engine.schema import AcceptedFinding
 from planner.rules.base import Level, Rule
 from planner.rules.causes import group_by_cause

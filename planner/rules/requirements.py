@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 
 from planner.analysis.requirements import Answer, AnsweredRequirement, answer_requirement
-from planner.core.formatting import pluralize
+from planner.engine.core.formatting import pluralize
 from planner.engine.schema import Requirement
 from planner.rules.base import RULES, Level
 from planner.rules.report import GRAVE, Report

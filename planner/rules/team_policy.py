@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import CapacityPolicy
 from planner.rules.base import RULES, Level
 

@@ -5,8 +5,8 @@ from dataclasses import replace
 from django.db import transaction
 
 from planner.analysis.capacity.owned_licenses import divide_licenses
-from planner.core.baseline import without_baseline
-from planner.core.plan import Plan
+from planner.engine.core.baseline import without_baseline
+from planner.engine.core.plan import Plan
 from planner.models import Plan as PlanRow, User
 from planner.services.import_vms import finish_import, imported_vms
 from planner.services.move_overview import move_overview

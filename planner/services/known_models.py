@@ -5,10 +5,10 @@ from dataclasses import dataclass, replace
 
 from django.db.models import Count, Max
 
-from planner.core.formatting import pluralize, value_text
-from planner.core.hardware import HardwareModel, model_name, model_of
-from planner.core.labels import version_name
-from planner.core.like_parts import LikeParts
+from planner.engine.core.formatting import pluralize, value_text
+from planner.engine.core.hardware import HardwareModel, model_name, model_of
+from planner.engine.core.labels import version_name
+from planner.engine.core.like_parts import LikeParts
 from planner.engine.schema import Certification, Node
 from planner.engine.schema.fields import Version, same_name
 from planner.importers.hardware_list import SLUGS

@@ -1,8 +1,8 @@
 """Reads a build workbook that was filled in on site, and checks that it belongs to the plan."""
 
-from planner.core.client_names import same_client
-from planner.core.plan import Plan
 from planner.documents.register_sheets import editable_registers
+from planner.engine.core.client_names import same_client
+from planner.engine.core.plan import Plan
 from planner.importers.build_workbook.about_sheet import Origin, read_label_pattern, read_origin
 from planner.importers.build_workbook.entered_values import EnteredValues, read_entered_values
 from planner.importers.build_workbook.upload import read_workbook

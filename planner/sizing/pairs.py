@@ -5,10 +5,14 @@ from typing import Any
 
 from planner.analysis.capacity.license_needs import MAX_STANDARD_SETS
 from planner.analysis.capacity.licenses import RIGHTS_OF_STANDARD
-from planner.core.assumptions import is_assumed
-from planner.core.known_hardware.nodes import fitting_sockets, known_cores, max_offered_memory_gib
-from planner.core.paths import find_value
-from planner.core.plan import Plan, at_least
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.known_hardware.nodes import (
+    fitting_sockets,
+    known_cores,
+    max_offered_memory_gib,
+)
+from planner.engine.core.paths import find_value
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Node, OwnedLicenses, Processor
 from planner.sizing.node_count import Workload, nodes_by_limit, too_large_for
 from planner.sizing.pool import NESTED, Pool

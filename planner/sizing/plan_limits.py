@@ -1,8 +1,13 @@
 """Checks a workload against the limits of one plan, before anything is designed for it."""
 
-from planner.core.assumptions import assumed_fields
-from planner.core.limits import MAX_PRINT_VIEW_VMS, MAX_PRINT_VIEW_VOLUMES, MAX_VMS, MAX_VOLUMES
-from planner.core.plan import Plan
+from planner.engine.core.assumptions import assumed_fields
+from planner.engine.core.limits import (
+    MAX_PRINT_VIEW_VMS,
+    MAX_PRINT_VIEW_VOLUMES,
+    MAX_VMS,
+    MAX_VOLUMES,
+)
+from planner.engine.core.plan import Plan
 from planner.sizing.volumes import volumes_needed
 
 

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, Processor
 from planner.sizing.licenses import LicensePrices
 from planner.sizing.node_count import THREADS_PER_CORE, Workload

@@ -5,9 +5,9 @@ from django.urls import reverse
 
 from planner.change_plan import Task
 from planner.change_plan.kept_hosts.work import EnableCompatibility
-from planner.core.formatting import and_list, hours, join_names
-from planner.core.plan import Plan
-from planner.core.public_holidays import region_name
+from planner.engine.core.formatting import and_list, hours, join_names
+from planner.engine.core.plan import Plan
+from planner.engine.core.public_holidays import region_name
 from planner.engine.schema import OwnWork
 from planner.models import Action, Plan as PlanRow
 from planner.rules import Finding

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.validation.comparison import REPORTED_SEVERITY
 from planner.validation.forecast.catalogue import find_test, tests_of
 from planner.validation.forecast.engine import why_skipped

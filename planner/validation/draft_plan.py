@@ -12,11 +12,11 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping
 from contextlib import suppress
 
 from planner import plan_json, sandbox
-from planner.core.formatting import join_names
-from planner.core.known_hardware.processors import find_processor
-from planner.core.labels import VERSION_WORDS
-from planner.core.ownership import as_today
-from planner.core.plan import VERSIONS, Plan
+from planner.engine.core.formatting import join_names
+from planner.engine.core.known_hardware.processors import find_processor
+from planner.engine.core.labels import VERSION_WORDS
+from planner.engine.core.ownership import as_today
+from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.schema.fields import Version, one_line
 from planner.importers.cluster_report.model_names import plain_model, plain_processor
 from planner.importers.cluster_report.nodes import DISK_BUSES, MEDIA, PROCESSORS

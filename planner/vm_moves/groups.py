@@ -13,8 +13,8 @@ from fnmatch import translate
 from typing import NamedTuple
 
 from planner.analysis.waves import ORDER, MoveGroup
-from planner.core.appliance_names import BACKUP, VMWARE_OWN
-from planner.core.grouping import by_key
+from planner.engine.core.appliance_names import BACKUP, VMWARE_OWN
+from planner.engine.core.grouping import by_key
 from planner.engine.schema import Application
 from planner.importers.application_list import ListedVm
 from planner.importers.vms.inventory import SourceVm

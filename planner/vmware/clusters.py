@@ -10,10 +10,10 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import get_args
 
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
-from planner.core.references import reference_faults
-from planner.core.renaming import remove_references
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
+from planner.engine.core.references import reference_faults
+from planner.engine.core.renaming import remove_references
 from planner.engine.schema import Directory, Storage, Vm
 from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceVm

@@ -12,8 +12,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from fractions import Fraction
 
-from planner.core.formatting import and_list, pluralize
-from planner.core.price_list import ListedPrice
+from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.price_list import ListedPrice
 from planner.importers.vms.inventory import SourceHost
 from planner.sizing.licenses import exact, round_half_up
 from planner.sizing.prices import VMWARE, Price

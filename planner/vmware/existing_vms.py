@@ -5,11 +5,11 @@ from dataclasses import dataclass, field, replace
 from typing import Self
 
 from planner.analysis.placement.model import instance_names
-from planner.core.appliance_names import WITH_VMWARE, is_appliance
-from planner.core.plan import Plan, with_migration
-from planner.core.references import reference_faults
-from planner.core.renaming import remove_references
-from planner.core.vm_origins import rows_of
+from planner.engine.core.appliance_names import WITH_VMWARE, is_appliance
+from planner.engine.core.plan import Plan, with_migration
+from planner.engine.core.references import reference_faults
+from planner.engine.core.renaming import remove_references
+from planner.engine.core.vm_origins import rows_of
 from planner.engine.schema import Vm
 from planner.importers.vms.import_history import ImportedVm
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.wave_timing import copy_minutes
-from planner.core.formatting import date, hours
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
+from planner.engine.core.formatting import date, hours
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.vm_moves.choices import source_platform
 from planner.vm_moves.methods import METHODS, MoveMethod, method_for
 

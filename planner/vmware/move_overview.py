@@ -5,9 +5,9 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from planner.analysis.capacity.owned_licenses import divide_licenses
-from planner.core.plan import Plan
-from planner.core.price_list import ListedPrice
-from planner.core.vm_origins import rows_of
+from planner.engine.core.plan import Plan
+from planner.engine.core.price_list import ListedPrice
+from planner.engine.core.vm_origins import rows_of
 from planner.engine.schema import Node, Processor, Storage
 from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import SourceHost, SourceVm

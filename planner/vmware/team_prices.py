@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from planner.core.price_list import HARDWARE, ListedPrice, plain_name
+from planner.engine.core.price_list import HARDWARE, ListedPrice, plain_name
 from planner.importers.listed_processors import find_listed_processors
 from planner.importers.server_list import ServerOffer, named_by_size
 from planner.sizing.licenses import CORES_PRICED

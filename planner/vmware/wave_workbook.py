@@ -8,9 +8,9 @@ from planner.analysis.unnamed_vms import describe_vms, unnamed_vms
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.wave_members import WaveMember
-from planner.core.assumptions import is_assumed
-from planner.core.formatting import hours
-from planner.core.plan import Plan
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.formatting import hours
+from planner.engine.core.plan import Plan
 from planner.importers.table_export import ExportTable, write_workbook
 from planner.vm_moves.methods import METHODS
 from planner.vm_moves.obstacles import OBSTACLES, ObstacleLevel

@@ -11,7 +11,7 @@ from planner.analysis.failures import (
     parse_components,
 )
 from planner.analysis.failures.components import components_text
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 MAX_SELECTED = 16  # components per URL
 LONGEST = 400  # characters accepted in one query parameter

@@ -9,7 +9,7 @@ from django.contrib import messages
 from django.http import HttpResponse, QueryDict
 from django.shortcuts import render
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import OwnWork
 from planner.engine.schema.fields import normalize_line, normalize_text
 from planner.engine.schema.work import MAX_TEXT_LENGTH

@@ -14,7 +14,7 @@ from django.http import QueryDict
 from django.utils.choices import flatten_choices
 
 from planner.change_plan.new_cluster.fixed_waves import is_regrouped
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.services.plans.conflict_sources import only_author, saves_of_section
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.work_history import WORK_SECTION, work_map_since

@@ -11,8 +11,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner import plan_json
-from planner.core.baseline import start_change
 from planner.documents.build_zip import build_zip
+from planner.engine.core.baseline import start_change
 from planner.engine.schema import AcceptedFinding, Client
 from planner.importers.plan_pdf import plan_from_pdf
 from planner.models import Guest, LibraryEntry, Plan as PlanRow, Role, SectionDocument

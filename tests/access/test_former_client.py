@@ -7,7 +7,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner import plan_json
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.engine.schema import Client
 from planner.importers.vms.files import read_inventory
 from planner.models import Action, Guest, Plan as PlanRow, Role

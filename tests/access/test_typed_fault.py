@@ -4,7 +4,7 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.models import Guest, Role
 from planner.services.documents.exports import request_document
 from planner.services.documents.production import export_content

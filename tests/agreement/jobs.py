@@ -9,7 +9,7 @@ from itertools import product
 from django.utils import timezone
 
 import clusterwright
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.engine.schema import MaintenanceWindow, OldHost, Processor, TaskEdit
 from planner.importers.vms.files import read_inventory
 from planner.services.offers.options import options_of

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from planner.as_built import OtherClusterError, compare_with_cluster, take_over, with_history
-from planner.core.plan import at_least
+from planner.engine.core.plan import at_least
 from planner.importers.cluster_report import new_plan, read_cluster_report
 from planner.plan_json import dumps, loads
 from tests.designs import DESIGNS

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from planner import plan_json
 from planner.as_built import compare_with_cluster
-from planner.core.paths import find_part
+from planner.engine.core.paths import find_part
 from planner.importers.cluster_report import new_plan
 from tests.support.builders import example
 from tests.support.cluster_reports import parsed, report_of

@@ -8,7 +8,7 @@ import pytest
 
 from planner import plan_json
 from planner.as_built import compare_with_cluster, take_over
-from planner.core.plan import at_least
+from planner.engine.core.plan import at_least
 from planner.importers.cluster_report import read_cluster_report
 from tests.designs import DESIGNS
 from tests.support.cluster_reports import report_of

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from playwright.sync_api import expect
 
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.engine.schema import MaintenanceWindow
 from planner.models import Plan as PlanRow, StepRecord
 from planner.services.plans.saving import create_plan, save_plan

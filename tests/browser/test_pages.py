@@ -5,7 +5,7 @@ import pytest
 from playwright.sync_api import expect
 
 from planner import plan_json
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.rules import check
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage

@@ -12,7 +12,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from planner.core.plan import VERSIONS
+from planner.engine.core.plan import VERSIONS
 from tests.documents.build_steps.commands import commands_of
 
 FILE = Path(__file__).parent.parent / "data" / "cmdlet-signatures.json"

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change
-from planner.core.paths import change_part, with_value
 from planner.designer.planned_changes import add_node, replace_array
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import change_part, with_value
 from tests.build.engineer_on_site import CommandError, EngineerOnSite, as_new
 from tests.build.planned import planned
 from tests.change_plan.test_copy_time import batches_of, new_array

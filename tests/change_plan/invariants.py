@@ -11,10 +11,10 @@ from planner.change_plan.approaches import best_course
 from planner.change_plan.operations import work_left
 from planner.change_plan.ordering import best_order, shutdowns
 from planner.change_plan.starting_point import starting_point
-from planner.core.baseline import without_baseline
-from planner.core.plan import VERSIONS, at_least
-from planner.core.references import reference_faults
-from planner.core.vms import disks_by_volume
+from planner.engine.core.baseline import without_baseline
+from planner.engine.core.plan import VERSIONS, at_least
+from planner.engine.core.references import reference_faults
+from planner.engine.core.vms import disks_by_volume
 
 
 def assert_sound(plan):

@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 
-from planner.core.baseline import start_change
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.questions.addresses import Numbering
 from planner.designer.questions.backup import SuppliedBackup
@@ -12,6 +11,7 @@ from planner.designer.questions.pool import Cache
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
 from planner.designer.questions.volumes import VolumeRow
+from planner.engine.core.baseline import start_change
 from planner.engine.schema import Certification, OwnedLicenses, Software
 from tests.support.clusters import any_cluster, seeded
 from tests.support.usual_changes import available_changes

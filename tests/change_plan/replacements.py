@@ -4,8 +4,8 @@ from dataclasses import replace
 from functools import cache
 
 from planner.change_plan import change_plan
-from planner.core.paths import with_value
 from planner.designer.change_request import ChangeRequest, apply_request
+from planner.engine.core.paths import with_value
 from planner.engine.schema import MaintenanceWindow
 from tests.support.running import running_cluster
 

@@ -8,11 +8,11 @@ from planner.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.change_plan import change_plan
 from planner.change_plan.editing import ForbiddenMoveError, move_task, with_edit, with_own_task
 from planner.change_plan.unused_edits import stray_edits, stray_tasks
-from planner.core.baseline import without_baseline, without_own_work
-from planner.core.device_ids import with_keys_updated
-from planner.core.maintenance_window import WEEKDAYS
 from planner.designer.questions.question import AnswersError
 from planner.documents.work import work_stages
+from planner.engine.core.baseline import without_baseline, without_own_work
+from planner.engine.core.device_ids import with_keys_updated
+from planner.engine.core.maintenance_window import WEEKDAYS
 from planner.engine.schema import MaintenanceWindow, OwnTask, TaskEdit
 from tests.change_plan.invariants import hardware
 from tests.change_plan.own_work import with_work

@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change
-from planner.core.paths import change_part, with_value
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.planned_changes import add_node, replace_array, replace_servers
 from planner.documents.change_steps.procedures import procedure
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import change_part, with_value
 from tests.change_plan.second_opinion import objections
 from tests.change_plan.test_tasks import kinds, more_memory, sound, today_with, work_of
 from tests.documents.change_steps import changes

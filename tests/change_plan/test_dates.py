@@ -14,7 +14,7 @@ from planner.change_plan import ProjectDates, change_plan, dated_clusters, dated
 from planner.change_plan.deadlines import missed_deadlines
 from planner.change_plan.unused_edits import own_work_warnings
 from planner.change_plan.windows import dated
-from planner.core.maintenance_window import WEEKDAYS
+from planner.engine.core.maintenance_window import WEEKDAYS
 from planner.engine.schema import (
     ClosedDates,
     FixedWave,

@@ -7,7 +7,7 @@ import pytest
 import clusterwright
 from planner.change_plan import change_plan
 from planner.change_plan.guesses import open_guesses
-from planner.core.paths import map_parts
+from planner.engine.core.paths import map_parts
 from planner.engine.schema import OldHost, Processor, VmDisk
 from planner.offers.clusters import plan_of_clusters
 from tests.change_plan.migrations import (

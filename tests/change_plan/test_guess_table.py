@@ -8,9 +8,6 @@ import pytest
 from clusterwright import quick_start
 from planner.change_plan import change_plan, guesses
 from planner.change_plan.guesses import FACT_BY_KEY, FACTS, open_guesses
-from planner.core.baseline import start_change
-from planner.core.paths import check_pattern, with_value
-from planner.core.plan import Plan
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.planned_changes import (
     ChangeError,
@@ -19,6 +16,9 @@ from planner.designer.planned_changes import (
     replace_servers,
     upgrade_windows,
 )
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import check_pattern, with_value
+from planner.engine.core.plan import Plan
 from planner.offers.purchases import purchases
 from planner.recommendation import recommend
 from planner.web.wizard.steps import STEPS

@@ -3,8 +3,8 @@
 import pytest
 
 import clusterwright
-from planner.core.assumptions import confirm
-from planner.core.paths import values_at
+from planner.engine.core.assumptions import confirm
+from planner.engine.core.paths import values_at
 from planner.recommendation import recommend
 from tests.support.running import running_cluster
 

@@ -3,9 +3,9 @@
 import clusterwright
 from planner.change_plan import change_plan
 from planner.change_plan.shared_space import short_for_copies
-from planner.core.formatting import gib
 from planner.documents.build_steps.beside_cluster import built_plan
 from planner.documents.change_steps import task_steps
+from planner.engine.core.formatting import gib
 from tests.change_plan.replacements import replacement
 from tests.support.running import running_cluster
 

@@ -6,8 +6,8 @@ from datetime import date
 import pytest
 
 from planner.change_plan import dated_tasks
-from planner.core.project_dates import FinishedTask
 from planner.documents.proposal.english.offered_work import offered_work
+from planner.engine.core.project_dates import FinishedTask
 from planner.engine.schema import MaintenanceWindow, TaskEdit
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_dates import MARCH, WAVES, memory_upgrade, migration

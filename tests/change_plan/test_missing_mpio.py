@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change
-from planner.core.paths import with_value
 from planner.documents.change_chapters.phrases import describe_change
 from planner.documents.change_steps import way_back_steps
 from planner.documents.proposal.change_scope import Measure, measures
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import with_value
 from planner.recommendation import recommend
 from planner.rules.fixes.quorum import with_disk_witness
 from tests.documents.change_steps.changes import SERVER, sound

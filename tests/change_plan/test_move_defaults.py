@@ -10,9 +10,9 @@ import clusterwright
 from planner.change_plan import ProjectDates, change_plan, dated_tasks
 from planner.change_plan.kept_hosts.work import ReuseHost
 from planner.change_plan.work import SetTemporaryWitness
-from planner.core.paths import with_value
 from planner.documents.build_steps import steps
 from planner.documents.proposal.build_days import build_days
+from planner.engine.core.paths import with_value
 from planner.engine.schema import MaintenanceWindow, TaskEdit
 from planner.offers.clauses import Clause
 from planner.offers.schema import Phase

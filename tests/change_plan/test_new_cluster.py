@@ -14,10 +14,10 @@ from planner.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.change_plan.new_cluster.waves import migration_waves
 from planner.change_plan.states import edited
 from planner.change_plan.waits import planned_trials
-from planner.core.paths import with_value
-from planner.core.vms import total_load
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest, apply_request
+from planner.engine.core.paths import with_value
+from planner.engine.core.vms import total_load
 from planner.engine.schema import MaintenanceWindow, OwnWork
 from planner.offers.bill_of_materials import bill_of_materials
 from tests.change_plan.second_opinion import objections

@@ -9,12 +9,12 @@ from planner.change_plan.editing import ForbiddenMoveError, move_task
 from planner.change_plan.keys import TaskKeys
 from planner.change_plan.optional_tests import SWITCH_TEST
 from planner.change_plan.overview import change_overview
-from planner.core.baseline import with_renames_recorded
-from planner.core.corrections import apply_corrections
-from planner.core.paths import with_value
-from planner.core.rename_detection import apply_renames
 from planner.designer.planned_changes import add_node, replace_servers
 from planner.documents.change_steps import task_steps
+from planner.engine.core.baseline import with_renames_recorded
+from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.paths import with_value
+from planner.engine.core.rename_detection import apply_renames
 from planner.engine.schema import OwnTask, TaskEdit
 from tests.change_plan.own_work import LARGE_NODE, SMALL_NODE, improved, with_work
 from tests.change_plan.test_tasks import more_memory, sound

@@ -6,15 +6,15 @@ import pytest
 
 from planner.change_plan import change_plan
 from planner.change_plan.editing import ForbiddenMoveError, move_task
-from planner.core.baseline import start_change
-from planner.core.corrections import apply_corrections
-from planner.core.health import KINDS
-from planner.core.lasting_faults import subject_after
-from planner.core.paths import change_part, with_value
-from planner.core.stored_baseline import starts_from, with_shareable_baseline
 from planner.designer.planned_changes import replace_servers
 from planner.documents.build_progress import Task, step_progress
 from planner.documents.change_steps import task_steps
+from planner.engine.core.baseline import start_change
+from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.health import KINDS
+from planner.engine.core.lasting_faults import subject_after
+from planner.engine.core.paths import change_part, with_value
+from planner.engine.core.stored_baseline import starts_from, with_shareable_baseline
 from planner.engine.schema import OwnWork, StepNote, Witness
 from planner.services.build_records import attempts, mark_tasks_complete, ticks_of
 from planner.services.plans.saving import create_plan

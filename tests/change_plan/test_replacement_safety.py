@@ -6,10 +6,10 @@ import pytest
 
 from planner.change_plan import change_plan
 from planner.change_plan.states import edited
-from planner.core.formatting import gib
-from planner.core.paths import with_value
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.documents.proposal.english.offered_work import may_stop_vms
+from planner.engine.core.formatting import gib
+from planner.engine.core.paths import with_value
 from tests.change_plan.replacements import ANSWERS, handover, replacement
 from tests.change_plan.test_new_cluster import MODEL, in_both, in_today
 from tests.support.running import running_cluster

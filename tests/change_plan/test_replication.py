@@ -6,12 +6,12 @@ from functools import cache
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change
-from planner.core.paths import with_value
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.documents.build_progress import step_progress
 from planner.documents.change_steps import task_steps
 from planner.documents.content.document_info import Attempt
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import with_value
 from planner.engine.schema import RecoveryGroup
 from planner.engine.schema.health import Observation
 from planner.importers.cluster_report import new_plan

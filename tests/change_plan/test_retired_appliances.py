@@ -8,11 +8,11 @@ import pytest
 
 import clusterwright
 from planner.change_plan import change_plan
-from planner.core.plan import with_migration
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.design import design
 from planner.designer.stages.vms import vm_row
 from planner.documents.open_questions import APPLIANCES, open_questions
+from planner.engine.core.plan import with_migration
 from planner.engine.schema import Application, VmSource
 from planner.importers.vms.inventory import PLAIN_LIST, Inventory
 from planner.rules import check

@@ -1,7 +1,7 @@
 """A task names the risks that it adds, and prepares for the drains that it needs."""
 
 from planner.change_plan import change_plan
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from tests.change_plan.test_tasks import more_memory, sound, today_with, work_of
 
 

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.paths import with_value
 from planner.designer.questions.answers import QUESTIONS
+from planner.engine.core.paths import with_value
 from tests.change_plan.random_changes import other_values, random_change
 from tests.change_plan.second_opinion import objections
 from tests.change_plan.test_tasks import more_memory, sound

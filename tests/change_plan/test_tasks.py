@@ -9,8 +9,6 @@ from planner.analysis.spare_lun import unused_lun
 from planner.change_plan import change_plan
 from planner.change_plan.durations import MINUTES
 from planner.change_plan.guesses import open_guesses
-from planner.core.baseline import start_change, with_baseline
-from planner.core.paths import with_value
 from planner.designer.planned_changes import (
     ChangeError,
     add_node,
@@ -19,6 +17,8 @@ from planner.designer.planned_changes import (
     replace_switches,
     upgrade_windows,
 )
+from planner.engine.core.baseline import start_change, with_baseline
+from planner.engine.core.paths import with_value
 from planner.recommendation import recommend
 from tests.change_plan.invariants import assert_sound
 from tests.change_plan.second_opinion import objections

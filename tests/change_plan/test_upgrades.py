@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change
-from planner.core.paths import with_value
 from planner.designer.planned_changes import add_node, replace_servers, upgrade_windows
 from planner.documents.change_steps.procedures import procedure
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import with_value
 from tests.change_plan.second_opinion import objections
 from tests.change_plan.test_tasks import kinds, sound, today_with, with_set_teams, work_of
 

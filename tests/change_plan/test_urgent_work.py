@@ -8,8 +8,8 @@ import pytest
 import clusterwright
 from planner.change_plan import ProjectDates, change_plan, dated_tasks
 from planner.change_plan.outline import recorded_names
-from planner.core.baseline import start_change
-from planner.core.paths import change_part, with_value
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import change_part, with_value
 from planner.engine.schema import Observation, OwnWork
 from planner.offers.published import PublishedTexts
 from planner.offers.task_dates import published_task_dates

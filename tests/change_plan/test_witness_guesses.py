@@ -3,9 +3,9 @@
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.corrections import apply_corrections
-from planner.core.paths import with_value
 from planner.designer.assumptions import with_entered
+from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.paths import with_value
 from planner.recommendation import recommend
 from tests.change_plan.test_guess_table import advice
 from tests.change_plan.test_guesses import cluster, guesses

@@ -3,10 +3,10 @@
 from typing import Literal, get_args, get_origin
 
 from planner.analysis.connections.port_speeds import switch_speed
-from planner.core.assumptions import confirm, is_assumed
-from planner.core.paths import find_value, map_parts, owner_class, parts_at, values_at
-from planner.core.plan import Plan
-from planner.core.structure import field_annotations
+from planner.engine.core.assumptions import confirm, is_assumed
+from planner.engine.core.paths import find_value, map_parts, owner_class, parts_at, values_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.structure import field_annotations
 
 # Fields that say which other part something is cabled to or belongs to
 CONNECTIONS = ("switch", "controller", "card", "via", "volume")

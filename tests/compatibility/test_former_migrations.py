@@ -19,8 +19,8 @@ from django.db import connection
 from planner import plan_json
 from planner.change_plan import dated_tasks
 from planner.change_plan.new_cluster.wave_editing import with_vms_moved
-from planner.core.paths import change_part
 from planner.designer.quick_start import quick_start
+from planner.engine.core.paths import change_part
 from planner.engine.schema import Application, MaintenanceWindow, MigrationChoices
 from planner.models import Plan as PlanRow, Revision, User
 from planner.offers.prices import total

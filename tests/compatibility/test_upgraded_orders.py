@@ -6,7 +6,7 @@ import pytest
 from django.core.management import call_command
 from django.utils import timezone
 
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.models import Order, Project
 from planner.services.clients.client_choice import ClientChange
 from planner.services.proposal_links import versions_of

@@ -17,10 +17,10 @@ import pytest
 from hypothesis import strategies as st
 
 from planner import plan_json
-from planner.core.plan import VERSIONS
-from planner.core.references import reference_faults
-from planner.core.structure import KEYS
-from planner.core.subject_labels import subject_label
+from planner.engine.core.plan import VERSIONS
+from planner.engine.core.references import reference_faults
+from planner.engine.core.structure import KEYS
+from planner.engine.core.subject_labels import subject_label
 from planner.rules import RULES, Level, check
 from planner.rules.problems import problems
 from planner.validation.forecast import ExpectedOutcome, forecast

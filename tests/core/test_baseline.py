@@ -4,7 +4,7 @@ from dataclasses import replace
 import pytest
 
 from planner import plan_json
-from planner.core.baseline import (
+from planner.engine.core.baseline import (
     existing_device,
     renamed_baseline,
     retired_devices,
@@ -12,9 +12,9 @@ from planner.core.baseline import (
     with_renames_recorded,
     without_baseline,
 )
-from planner.core.copies import copy_as
-from planner.core.references import reference_faults
-from planner.core.renaming import rename_all_references
+from planner.engine.core.copies import copy_as
+from planner.engine.core.references import reference_faults
+from planner.engine.core.renaming import rename_all_references
 from tests.support.running import running_cluster
 
 

@@ -3,7 +3,7 @@ import struct
 
 import pytest
 
-from planner.core.branding import (
+from planner.engine.core.branding import (
     LOGO_MAX_BYTES,
     LOGO_START,
     PNG_HEAD,

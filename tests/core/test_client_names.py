@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from planner.core.client_names import normalize_client_name, same_client, spelling_pattern
-from planner.core.plan_templates import client_name_pattern, for_other_clients
+from planner.engine.core.client_names import normalize_client_name, same_client, spelling_pattern
+from planner.engine.core.plan_templates import client_name_pattern, for_other_clients
 from planner.engine.schema import Vm
 from planner.services.clients.redaction import client_pattern
 from tests.support.builders import a_network, a_node, a_plan

@@ -8,14 +8,14 @@ import pytest
 import clusterwright
 from planner import plan_json
 from planner.change_plan import change_plan
-from planner.core.assumptions import confirm_edited, follow_assumed
-from planner.core.baseline import existing_device, start_change, with_renames_recorded
-from planner.core.corrections import apply_corrections
-from planner.core.paths import change_part, with_value
-from planner.core.rename_detection import apply_renames
-from planner.core.renaming import rename_nics
-from planner.core.stored_baseline import cluster_description, starts_from
 from planner.designer.planned_changes import add_node, replace_array, replace_servers
+from planner.engine.core.assumptions import confirm_edited, follow_assumed
+from planner.engine.core.baseline import existing_device, start_change, with_renames_recorded
+from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.paths import change_part, with_value
+from planner.engine.core.rename_detection import apply_renames
+from planner.engine.core.renaming import rename_nics
+from planner.engine.core.stored_baseline import cluster_description, starts_from
 from planner.offers.purchases import purchases
 from tests.support.running import running_cluster
 

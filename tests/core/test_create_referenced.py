@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.create_referenced import create_referenced
-from planner.core.references import reference_faults
+from planner.engine.core.create_referenced import create_referenced
+from planner.engine.core.references import reference_faults
 from planner.engine.schema import (
     Interface,
     LiveMigration,

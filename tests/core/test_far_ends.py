@@ -5,16 +5,16 @@ from dataclasses import replace
 import pytest
 
 from planner.analysis.connections.direct_cables import direct_partners
-from planner.core.assumptions import confirm_edited, is_assumed
-from planner.core.baseline import renamed_baseline, start_change
-from planner.core.edit_merge import merge_edits
-from planner.core.far_ends import rename_far_ends
-from planner.core.paths import replace_at
-from planner.core.rename_detection import apply_renames
-from planner.core.renaming import rename_nics
 from planner.designer.design import design
 from planner.designer.questions.identity import with_renamed_nodes
 from planner.designer.quick_start import quick_start
+from planner.engine.core.assumptions import confirm_edited, is_assumed
+from planner.engine.core.baseline import renamed_baseline, start_change
+from planner.engine.core.edit_merge import merge_edits
+from planner.engine.core.far_ends import rename_far_ends
+from planner.engine.core.paths import replace_at
+from planner.engine.core.rename_detection import apply_renames
+from planner.engine.core.renaming import rename_nics
 
 FAR_END = ("nodes", 0, "nics", 2, "switch_port")
 

@@ -1,6 +1,6 @@
 import pytest
 
-from planner.core.host_ports import is_direct
+from planner.engine.core.host_ports import is_direct
 from tests.support.builders import an_hba
 
 

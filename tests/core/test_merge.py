@@ -7,13 +7,13 @@ from dataclasses import fields, is_dataclass, replace
 import pytest
 from hypothesis import assume, given, settings, strategies as st
 
-from planner.core import rename_detection
-from planner.core.accepted_findings import move_accepted
-from planner.core.merge import Conflict, merge
-from planner.core.plan import Plan
-from planner.core.references import reference_faults, references_to
-from planner.core.renaming import canonical, remove_references, rename_references
-from planner.core.structure import KEYS
+from planner.engine.core import rename_detection
+from planner.engine.core.accepted_findings import move_accepted
+from planner.engine.core.merge import Conflict, merge
+from planner.engine.core.plan import Plan
+from planner.engine.core.references import reference_faults, references_to
+from planner.engine.core.renaming import canonical, remove_references, rename_references
+from planner.engine.core.structure import KEYS
 from planner.engine.schema import (
     AcceptedFinding,
     Certification,

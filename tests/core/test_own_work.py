@@ -8,10 +8,10 @@ import pytest
 from planner import plan_json
 from planner.change_plan.differences import differences
 from planner.comparison.summary import changes_summary
-from planner.core.baseline import start_change, with_baseline
-from planner.core.merge import merge
-from planner.core.plan_templates import for_other_clients
-from planner.core.sections import section_content
+from planner.engine.core.baseline import start_change, with_baseline
+from planner.engine.core.merge import merge
+from planner.engine.core.plan_templates import for_other_clients
+from planner.engine.core.sections import section_content
 from planner.engine.schema import MaintenanceWindow, OwnStep, OwnTask, OwnWork, StepNote, TaskEdit
 from planner.engine.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from tests.support.builders import a_plan

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.core import paths
-from planner.core.plan import Plan
+from planner.engine.core import paths
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Nic, Node
 
 PLAN = Plan(

@@ -2,9 +2,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.caching import once_per_plan
-from planner.core.paths import path
-from planner.core.plan import VERSIONS, PlacedAddress, at_least
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.paths import path
+from planner.engine.core.plan import VERSIONS, PlacedAddress, at_least
 from planner.engine.schema import Interface, NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, a_vm_nic
 

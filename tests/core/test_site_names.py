@@ -13,11 +13,11 @@ from planner.analysis.connections.racks import racks
 from planner.analysis.fault_domains import fault_domains
 from planner.analysis.preferred_site import preferred_site
 from planner.analysis.quorum.sites import site_topology
-from planner.core.references import reference_faults
-from planner.core.renaming import canonical
 from planner.diagrams.cluster import DrawingOptions, draw_cluster, standalone_svg
 from planner.documents.build_plan import build_plan
 from planner.documents.netbox.mapping import netbox_objects
+from planner.engine.core.references import reference_faults
+from planner.engine.core.renaming import canonical
 from planner.engine.schema import SiteLink
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.rules import RULES, check

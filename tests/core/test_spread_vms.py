@@ -8,11 +8,11 @@ from planner import plan_json
 from planner.analysis.capacity.volume_space import fixed_gib_by_volume, used_gib_by_volume
 from planner.analysis.failures import parse_components, simulate_failure
 from planner.as_built import compare_with_cluster, take_over
-from planner.core.references import references_to
-from planner.core.renaming import remove_references, rename_references
-from planner.core.vms import split_by_volume, volumes_of
 from planner.documents import vm_sheets
 from planner.documents.build_steps.vm_data import vm_data
+from planner.engine.core.references import references_to
+from planner.engine.core.renaming import remove_references, rename_references
+from planner.engine.core.vms import split_by_volume, volumes_of
 from planner.engine.schema import VmDisk
 from planner.importers.cluster_report import read_cluster_report
 from planner.importers.vms.inventory import Inventory, SourceDisk, SourceVm

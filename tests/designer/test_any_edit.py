@@ -11,18 +11,6 @@ from typing import NamedTuple
 import pytest
 
 from planner import plan_json
-from planner.core.assumptions import (
-    assumed_fields,
-    assumed_places,
-    confirm_edited,
-    follow_assumed,
-    is_assumed,
-)
-from planner.core.kept_hosts import kept_hosts
-from planner.core.paths import map_parts, path, replace_at, values_at, with_value
-from planner.core.plan import Plan
-from planner.core.renaming import without_broken_references
-from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers, replaces_entered_values
 from planner.designer.design import as_entered, design
 from planner.designer.followed import describe_followed
@@ -33,6 +21,18 @@ from planner.designer.questions.room_limits import storage_obstacle
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.storage import storage_types
 from planner.designer.stages.vms import vm_row
+from planner.engine.core.assumptions import (
+    assumed_fields,
+    assumed_places,
+    confirm_edited,
+    follow_assumed,
+    is_assumed,
+)
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.paths import map_parts, path, replace_at, values_at, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.value_changes import changes
 from planner.models import Plan as PlanRow, Project
 from planner.services.import_vms import save_import
 from planner.services.plans.designing import held_back

@@ -6,10 +6,6 @@ from dataclasses import replace
 import pytest
 
 from planner import plan_json
-from planner.core.assumptions import assumed_places, confirm, confirm_edited
-from planner.core.references import reference_faults
-from planner.core.renaming import rename_own_nics, rename_references
-from planner.core.vms import volumes_of
 from planner.designer.answering import answers_of, change_answers, derive
 from planner.designer.design import STAGES
 from planner.designer.edit import Edit
@@ -18,6 +14,10 @@ from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import quick_start
 from planner.designer.stage import run_stages
 from planner.designer.stages.vms import vm_row
+from planner.engine.core.assumptions import assumed_places, confirm, confirm_edited
+from planner.engine.core.references import reference_faults
+from planner.engine.core.renaming import rename_own_nics, rename_references
+from planner.engine.core.vms import volumes_of
 from planner.engine.schema import Certification
 from planner.rules import Level, check
 from tests.sizing import answer_sets

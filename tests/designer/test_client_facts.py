@@ -5,18 +5,18 @@ from dataclasses import replace
 import pytest
 
 from clusterwright import quick_start
-from planner.core.assumptions import is_assumed
-from planner.core.baseline import existing_device, start_change
-from planner.core.corrections import apply_corrections
-from planner.core.faults import ArgumentError
-from planner.core.guessed_hardware import guessed_volumes
-from planner.core.vms import disks_by_volume, volumes_of
 from planner.designer.answering import answers_of
 from planner.designer.planned_changes import replace_array
 from planner.designer.questions.volumes import VolumeRow
 from planner.designer.stages.storage import shared_volumes
 from planner.designer.stages.vms import vm_row
 from planner.documents.build_steps.plan_terms import disk_name
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.baseline import existing_device, start_change
+from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.faults import ArgumentError
+from planner.engine.core.guessed_hardware import guessed_volumes
+from planner.engine.core.vms import disks_by_volume, volumes_of
 from planner.plan_json import dumps, loads
 from planner.recommendation import recommend
 from planner.rules import check

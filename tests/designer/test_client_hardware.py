@@ -5,9 +5,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.plan import Plan
-from planner.core.renaming import without_broken_references
-from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers, replaces_entered_values
 from planner.designer.design import as_entered, design
 from planner.designer.port_traffic import ports_of
@@ -15,6 +12,9 @@ from planner.designer.questions.answer_file import ANSWERS, read_answers
 from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.value_changes import changes
 from planner.rules import check
 from tests.support.builders import example
 

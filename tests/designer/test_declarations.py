@@ -1,13 +1,13 @@
 """The patterns and answer names in the designer's tables are strings, so check their spelling."""
 
-from planner.core.paths import check_pattern, is_value_pattern
-from planner.core.plan import Plan
 from planner.designer.decision_reasons import DECISIONS
 from planner.designer.followed import FIGURES
 from planner.designer.questions.answers import QUESTIONS
 from planner.designer.reasons import REASONS
 from planner.designer.shared_workload import SHARED_PATTERNS
 from planner.designer.topics import TOPICS
+from planner.engine.core.paths import check_pattern, is_value_pattern
+from planner.engine.core.plan import Plan
 
 
 def test_questions_name_existing_values():

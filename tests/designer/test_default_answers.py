@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.assumptions import assumed_places, confirm
-from planner.core.plan import VERSIONS
 from planner.designer.answering import answers_of, change_answers, default_plan, derive
 from planner.designer.questions.answers import default_answers
 from planner.designer.stages.storage import storage_types
 from planner.designer.stages.vms import vm_row
 from planner.designer.topics import assumed_topics
+from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.plan import VERSIONS
 from planner.engine.schema import Vm, VmDisk, VmNic
 from planner.rules import check
 from planner.rules.team_policy import NO_POLICY, TeamPolicy

@@ -2,10 +2,10 @@
 
 import pytest
 
-from planner.core.baseline import start_change
-from planner.core.paths import with_value
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.planned_changes import replace_servers
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import with_value
 from tests.support.running import running_cluster
 
 

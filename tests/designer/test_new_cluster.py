@@ -4,12 +4,12 @@ import pytest
 
 from planner.analysis.new_cluster import clashes
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change
-from planner.core.corrections import apply_corrections
-from planner.core.paths import replace_at, with_value
 from planner.designer.corrected_changes import with_corrected_hardware
 from planner.designer.kept_or_new import with_kept_devices
 from planner.designer.planned_changes import replace_array, replace_servers
+from planner.engine.core.baseline import start_change
+from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.paths import replace_at, with_value
 from planner.rules import check
 from tests.designer.test_planned_changes import answer, assert_fits_beside_today, in_grid
 from tests.support.running import running_cluster

@@ -7,9 +7,6 @@ import pytest
 from planner import plan_json
 from planner.analysis.connections.port_numbers import ports_by_switch
 from planner.analysis.new_cluster import is_new_cluster
-from planner.core.baseline import devices, existing_device, retired_devices, start_change
-from planner.core.paths import PartIndex, replace_at, with_value
-from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.design import as_entered, design
 from planner.designer.planned_changes import (
@@ -23,6 +20,9 @@ from planner.designer.port_traffic import storage_nics
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.servers import memory_fits, vcpus_fit
 from planner.designer.stages.vms import vm_row
+from planner.engine.core.baseline import devices, existing_device, retired_devices, start_change
+from planner.engine.core.paths import PartIndex, replace_at, with_value
+from planner.engine.core.value_changes import changes
 from planner.importers.cluster_report.as_read import new_plan
 from planner.rules import Level, check
 from tests.support.builders import example

@@ -4,16 +4,16 @@ import pytest
 
 from planner import plan_json
 from planner.analysis.placement.tolerance import placement_tolerance
-from planner.core.assumptions import assumed_places
-from planner.core.paths import path
-from planner.core.value_changes import changes
-from planner.core.vms import volumes_of
 from planner.designer.answering import derive
 from planner.designer.questions.answers import default_answers
 from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import quick_start
 from planner.designer.reasons import REASONS
 from planner.designer.stages.vms import vm_row
+from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.paths import path
+from planner.engine.core.value_changes import changes
+from planner.engine.core.vms import volumes_of
 from planner.engine.schema import Vm, VmNic
 from planner.rules import check
 from tests.sizing.answer_sets import SETS, THREE_NODES, answers_of

@@ -6,14 +6,14 @@ import pytest
 
 from planner import plan_json
 from planner.analysis.network_layout.cables import is_cabled_directly, port_groups
-from planner.core.assumptions import assumed_places
-from planner.core.paths import replace_at
-from planner.core.plan import Plan
-from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers, with_design
 from planner.designer.port_traffic import ports_of
 from planner.designer.questions.cards import added_card
 from planner.designer.stages.vms import vm_row
+from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.paths import replace_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.value_changes import changes
 from planner.engine.schema import Vm, VmDisk, VmNic
 from planner.rules import Level, check
 from tests.designs import DESIGNS

@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.baseline import existing_device, retired_devices, start_change
-from planner.core.paths import with_value
-from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.planned_changes import add_node, replace_array, replace_servers
 from planner.designer.port_traffic import missing_traffic
+from planner.engine.core.baseline import existing_device, retired_devices, start_change
+from planner.engine.core.paths import with_value
+from planner.engine.core.value_changes import changes
 from planner.importers.cluster_report.as_read import new_plan
 from planner.offers.pieces import pieces
 from planner.rules import Level, check

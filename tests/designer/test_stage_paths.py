@@ -11,13 +11,13 @@ from pathlib import Path
 import pytest
 
 from planner import designer
-from planner.core.paths import PatternError, check_pattern
-from planner.core.plan import Plan
-from planner.core.structure import shape_of
 from planner.designer.edit import Edit
 from planner.designer.questions.answers import QUESTIONS
 from planner.designer.quick_start import quick_start
 from planner.designer.stage import stage
+from planner.engine.core.paths import PatternError, check_pattern
+from planner.engine.core.plan import Plan
+from planner.engine.core.structure import shape_of
 
 MODULES = sorted(Path(designer.__file__).parent.rglob("*.py"))
 PATTERN = re.compile(r"[a-z_]+(/[a-z][a-z0-9_]*|/\*)+")

@@ -5,10 +5,6 @@ from dataclasses import fields, replace
 import pytest
 
 from planner import plan_json
-from planner.core.paths import parts_at, with_value
-from planner.core.plan import Plan
-from planner.core.standby import standby_ports
-from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers, derive, suggest_again
 from planner.designer.generic_names import is_generic
 from planner.designer.questions.answers import default_answers
@@ -16,6 +12,10 @@ from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
 from planner.designer.standard_design import KEPT, standard_design
 from planner.engine import schema
+from planner.engine.core.paths import parts_at, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.standby import standby_ports
+from planner.engine.core.value_changes import changes
 from planner.engine.schema import Client
 from planner.engine.schema.field_info import fields_with
 from planner.rules import check

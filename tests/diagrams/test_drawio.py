@@ -7,7 +7,6 @@ from xml.etree import ElementTree
 import pytest
 from django.urls import reverse
 
-from planner.core.similar_nodes import group_similar_nodes
 from planner.diagrams.cluster import draw_cluster, standalone_svg
 from planner.diagrams.drawio import drawio_file
 from planner.diagrams.ethernet import ethernet_diagram
@@ -15,6 +14,7 @@ from planner.diagrams.host import host_diagram
 from planner.diagrams.network import network_diagram
 from planner.diagrams.storage import storage_diagram
 from planner.diagrams.svg import EDGE
+from planner.engine.core.similar_nodes import group_similar_nodes
 from planner.services.plans.saving import create_plan
 from tests.designs import DESIGNS
 from tests.designs.windows_2019 import set_with_iscsi

@@ -3,7 +3,7 @@
 from functools import cache
 
 import clusterwright
-from planner.core.paths import change_part, with_value
+from planner.engine.core.paths import change_part, with_value
 from tests.support.running import running_cluster
 
 SOUND = dict.fromkeys(("cards", "ports", "networks", "storage_cabling", "witness", "teaming")) | {

@@ -8,13 +8,13 @@ import pytest
 
 from planner.change_plan import change_plan
 from planner.change_plan.guesses import open_guesses
-from planner.core.assumptions import assumed_places, confirm
-from planner.core.baseline import start_change
-from planner.core.paths import with_value
-from planner.core.rename_detection import apply_renames
 from planner.designer.planned_changes import replace_array, replace_servers
 from planner.documents.open_questions import open_questions
 from planner.documents.proposal.english.measures import change_name
+from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import with_value
+from planner.engine.core.rename_detection import apply_renames
 from planner.engine.schema import Certification
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.recommendation import recommend

@@ -11,8 +11,6 @@ from pypdf import PdfReader
 
 from planner.change_plan import change_plan
 from planner.change_plan.guesses import open_guesses
-from planner.core.baseline import start_change
-from planner.core.paths import with_value
 from planner.designer.planned_changes import add_node, upgrade_windows
 from planner.diagrams.cluster.labels import SPEC
 from planner.documents.build_plan import annex
@@ -29,6 +27,8 @@ from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.registers import register_workbook
 from planner.documents.word.writer import write_word
 from planner.documents.work import work_stages
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import with_value
 from planner.rules import check
 from tests.documents.change_steps.changes import CHANGES, change, sound
 from tests.documents.conftest import INFO, ISSUED

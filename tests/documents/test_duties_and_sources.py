@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.plan import VERSIONS
 from planner.documents.acceptance.vms import MAINTENANCE
 from planner.documents.chapters import (
     operation,
@@ -12,6 +11,7 @@ from planner.documents.chapters import (
 )
 from planner.documents.chapters.procedures import procedures
 from planner.documents.content.steps import prose
+from planner.engine.core.plan import VERSIONS
 from planner.engine.schema import Directory, Quorum, Witness
 from planner.rules import check
 from planner.rules.facts import facts

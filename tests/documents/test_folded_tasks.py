@@ -10,8 +10,6 @@ import pytest
 from pypdf import PdfReader
 
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change
-from planner.core.paths import with_value
 from planner.designer.planned_changes import replace_array, replace_servers, upgrade_windows
 from planner.documents.build_steps.model import once
 from planner.documents.change_chapters.folding.procedures import fold, fold_tasks
@@ -23,6 +21,8 @@ from planner.documents.content.blocks import Table
 from planner.documents.content.document_info import Attempt
 from planner.documents.content.steps import Caution, Checklist, Commands, StepBlock
 from planner.documents.printing import build_plan_document
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import with_value
 from planner.engine.schema import OwnStep, OwnWork, StepNote
 from planner.engine.schema.work import MaintenanceWindow, TaskEdit
 from tests.change_plan.random_changes import random_change

@@ -10,11 +10,11 @@ import pytest
 import clusterwright
 from planner.change_plan import change_plan
 from planner.change_plan.deadlines import missed_deadlines
-from planner.core.formatting import date, hours
-from planner.core.paths import with_value
-from planner.core.working_days import DAY
 from planner.documents.build_steps.conversion.tools import transfer
 from planner.documents.chapters.vms import vms as vm_chapter
+from planner.engine.core.formatting import date, hours
+from planner.engine.core.paths import with_value
+from planner.engine.core.working_days import DAY
 from planner.engine.schema import MaintenanceWindow, OldHost, VmDisk
 from planner.vmware.task_calendar import task_calendar
 from planner.vmware.wave_workbook import wave_workbook

@@ -9,11 +9,11 @@ import openpyxl
 import pytest
 
 from planner.change_plan import ProjectDates, change_plan, dated_tasks
-from planner.core.baseline import start_change
-from planner.core.formatting import date
 from planner.documents.build_zip import pack
 from planner.documents.printing import build_plan_document
 from planner.documents.register_sheets import build_steps
+from planner.engine.core.baseline import start_change
+from planner.engine.core.formatting import date
 from planner.engine.schema import MaintenanceWindow, OldHost, OwnStep, OwnTask, TaskEdit
 from tests.change_plan.migrations import migration, servers, vm, with_work
 from tests.documents.build_steps.plans import by_key

@@ -11,8 +11,6 @@ import pytest
 import clusterwright
 from planner import plan_json
 from planner.cli import main
-from planner.core.formatting import gib
-from planner.core.paths import map_parts
 from planner.designer.quick_start import quick_start
 from planner.documents.chapters.bill_of_materials import materials
 from planner.documents.chapters.summary_failures import failures_by_kind
@@ -22,6 +20,8 @@ from planner.documents.chapters.wiring import cabling
 from planner.documents.content.blocks import Bullets, Panels, Table
 from planner.documents.optional_chapters import PARTS
 from planner.documents.printing import build_plan_document
+from planner.engine.core.formatting import gib
+from planner.engine.core.paths import map_parts
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.recommendation import recommend
 from planner.rules import check

@@ -7,10 +7,10 @@ import pytest
 
 from planner.analysis.failures import failure_matrix
 from planner.change_plan import change_plan
-from planner.core.project_dates import Milestone
 from planner.documents.build_plan import annex, build_plan
 from planner.documents.content.blocks import Table
 from planner.documents.open_questions import open_questions
+from planner.engine.core.project_dates import Milestone
 from planner.rules import check
 from planner.vmware.task_calendar import task_calendar
 from tests.documents.proposal.test_promises import INFO, text_of

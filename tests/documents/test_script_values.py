@@ -4,7 +4,6 @@ import re
 from collections.abc import Mapping
 
 from planner.analysis.unnamed_vms import unnamed_vms
-from planner.core.plan import at_least
 from planner.documents.build_steps.data_file import plan_data
 from planner.documents.build_steps.psd1 import Shown
 from planner.documents.chapters.nodes import nodes
@@ -13,6 +12,7 @@ from planner.documents.chapters.storage_layout import storage_layout
 from planner.documents.chapters.vms import vms
 from planner.documents.chapters.wiring import cabling, wiring
 from planner.documents.content.blocks import Table, Text
+from planner.engine.core.plan import at_least
 from tests.documents.corpus import for_every_plan, plan_named
 
 # Keys that set nothing: they select a branch of a script, or name what it looks for or counts.

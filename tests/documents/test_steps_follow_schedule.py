@@ -10,13 +10,13 @@ import pytest
 import clusterwright
 from planner.change_plan import change_plan
 from planner.cli import main
-from planner.core.paths import with_value
 from planner.documents.acceptance.rounds import acceptance_rounds
 from planner.documents.build_plan import DocumentInfo, build_plan
 from planner.documents.change_chapters.folding.procedures import fold_tasks
 from planner.documents.content.blocks import Table
 from planner.documents.html import document_html
 from planner.documents.prerequisites import prerequisites
+from planner.engine.core.paths import with_value
 from planner.rules import check
 from planner.vmware.task_calendar import task_calendar
 from tests.change_plan.migrations import migration, vm, with_work

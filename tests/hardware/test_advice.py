@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.paths import change_part, with_value
+from planner.engine.core.paths import change_part, with_value
 from planner.importers.cluster_report import new_plan
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.paths import PACKAGE

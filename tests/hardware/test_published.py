@@ -3,8 +3,8 @@
 import pytest
 
 from planner.analysis.capacity import licenses
-from planner.core.paths import with_value
 from planner.designer.quick_start import quick_start
+from planner.engine.core.paths import with_value
 from planner.offers import offer_json
 from planner.offers.licenses import license_pieces
 from planner.services.offers.page_content import load_released_proposal

@@ -8,7 +8,7 @@ import pytest
 from planner.analysis.failures.current_faults import already_down
 from planner.as_built import compare_with_cluster
 from planner.as_built.history import with_history
-from planner.core.baseline import start_change
+from planner.engine.core.baseline import start_change
 from planner.engine.schema import Observation
 from planner.importers.cluster_report import lay_over, new_plan
 from tests.support.cluster_reports import GIB, parsed

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.core.field_paths import leaves
+from planner.engine.core.field_paths import leaves
 from planner.engine.schema import Vm
 from planner.importers.column_headers import (
     join_second_row,

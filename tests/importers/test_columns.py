@@ -7,7 +7,7 @@ from dataclasses import replace
 from hypothesis import given, settings, strategies as st
 
 from planner import plan_json, sandbox
-from planner.core.renaming import canonical
+from planner.engine.core.renaming import canonical
 from planner.engine.schema import Vm, VmDisk, VmNic
 from planner.importers import table_export
 from planner.importers.columns import ColumnIndex

@@ -13,7 +13,7 @@ import pytest
 from django.http import QueryDict
 
 from planner import sandbox
-from planner.core.faults import InputError
+from planner.engine.core.faults import InputError
 from planner.importers.application_list import read_applications
 from planner.importers.hardware_list import read_hardware
 from planner.importers.import_report import column_name

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.core.vms import has_shared_disk
+from planner.engine.core.vms import has_shared_disk
 from planner.importers.cluster_report import new_plan
 from planner.importers.vms.merge import merge_inventory
 from planner.importers.vms.selection import ImportChoices

@@ -8,11 +8,11 @@ from planner import plan_json
 from planner.comparison import changes_summary
 from planner.comparison.change_lines import change_lines
 from planner.comparison.changes import changes
-from planner.core.copies import copy_as
-from planner.core.kept_hosts import existing_hosts
-from planner.core.paths import change_part
-from planner.core.plan_templates import for_other_clients, item_template
 from planner.designer.design import design
+from planner.engine.core.copies import copy_as
+from planner.engine.core.kept_hosts import existing_hosts
+from planner.engine.core.paths import change_part
+from planner.engine.core.plan_templates import for_other_clients, item_template
 from planner.engine.schema import MigrationChoices, OldHost, Processor, VmSource
 from planner.importers.vms.files import read_inventory
 from planner.importers.vms.inventory import Inventory, SourceDisk, SourceHost, SourceNic, SourceVm

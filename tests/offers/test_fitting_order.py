@@ -6,11 +6,11 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.paths import change_part, map_parts, with_value
 from planner.designer.design import as_entered, design
 from planner.designer.followed import describe_followed
 from planner.designer.planned_changes import begin_change
 from planner.designer.quick_start import quick_start
+from planner.engine.core.paths import change_part, map_parts, with_value
 from planner.engine.schema import Certification
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.pieces import pieces

@@ -6,11 +6,11 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan.guesses import open_guesses
-from planner.core.assumptions import is_assumed
-from planner.core.baseline import start_change
-from planner.core.paths import with_value
 from planner.designer.design import design
 from planner.designer.kept_or_new import with_kept_devices
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import with_value
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.license_materials import license_lines
 from planner.offers.purchases import added_purchases, purchases

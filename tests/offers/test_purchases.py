@@ -5,14 +5,14 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change, without_baseline
-from planner.core.ownership import as_today
-from planner.core.paths import map_parts, replace_at, with_value
-from planner.core.purchase_marking import with_upgrades_marked
 from planner.designer.answering import answers_of
 from planner.designer.questions.cards import Card
 from planner.designer.quick_start import quick_start
 from planner.documents.deal.uncounted import may_also_need
+from planner.engine.core.baseline import start_change, without_baseline
+from planner.engine.core.ownership import as_today
+from planner.engine.core.paths import map_parts, replace_at, with_value
+from planner.engine.core.purchase_marking import with_upgrades_marked
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.pieces import owned_pieces, pieces
 from planner.offers.purchases import added_purchases, purchases

@@ -2,7 +2,7 @@ import datetime
 
 import pytest
 
-from planner.core.working_days import MONDAY_TO_FRIDAY
+from planner.engine.core.working_days import MONDAY_TO_FRIDAY
 from planner.offers.schedule import calendar, with_dates
 from planner.offers.schema import CHANGE_PLAN, Migration, MoveWave, Offer, Phase
 from planner.offers.task_dates import TaskDays, dated_phases

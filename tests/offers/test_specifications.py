@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.paths import map_parts, with_value
 from planner.designer.quick_start import quick_start
 from planner.documents.cable_sheet import cables
+from planner.engine.core.paths import map_parts, with_value
 from planner.engine.schema import Cable
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED

@@ -12,8 +12,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from clusterwright import quick_start
-from planner.core.baseline import start_change
-from planner.core.paths import with_value
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import with_value
 from planner.models import Plan as PlanRow, Release
 from planner.offers import offer_json
 from planner.offers.prices import total

@@ -5,8 +5,8 @@ import datetime
 import pytest
 from django.utils import timezone
 
-from planner.core.baseline import start_change
-from planner.core.formatting import date
+from planner.engine.core.baseline import start_change
+from planner.engine.core.formatting import date
 from planner.models import Order, ShareLink
 from planner.offers import offer_json
 from planner.offers.schedule import calendar

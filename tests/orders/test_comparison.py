@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from planner.core.price_list import ListedPrice
+from planner.engine.core.price_list import ListedPrice
 from planner.models import Review
 from planner.offers import offer_json
 from planner.offers.prices import all_totals

@@ -8,8 +8,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.change_plan import change_plan
-from planner.core.formatting import date
-from planner.core.paths import with_value
+from planner.engine.core.formatting import date
+from planner.engine.core.paths import with_value
 from planner.offers import offer_json
 from planner.offers.schedule import calendar
 from planner.services.done_tasks import done_tasks

@@ -4,7 +4,7 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
-from planner.core.formatting import date
+from planner.engine.core.formatting import date
 from planner.offers import offer_json
 from planner.offers.schedule import calendar
 from planner.services.mail import deliver_waiting

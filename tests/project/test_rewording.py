@@ -9,10 +9,10 @@ from planner.as_built import deviations, sentences
 from planner.cli import column_option
 from planner.comparison.change_lines import item_name
 from planner.comparison.changes import changes
-from planner.core import labels
-from planner.core.field_paths import leaves
 from planner.designer.quick_start import quick_start
 from planner.documents.chapters.configuration import names_text
+from planner.engine.core import labels
+from planner.engine.core.field_paths import leaves
 from planner.engine.schema import CapacityPolicy, Interface, Node, StorageArray, Switch
 from planner.importers.vms import list_layout
 from planner.importers.vms.column_meanings import MEANINGS

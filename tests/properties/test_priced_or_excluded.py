@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.baseline import start_change
-from planner.core.paths import map_parts, replace_at
 from planner.designer.quick_start import quick_start
 from planner.documents.deal.price_lines import suggested_lines, with_planned_purchases
 from planner.documents.proposal.preparation import prepare, unpriced_purchase_remarks
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import map_parts, replace_at
 from planner.engine.schema import Drive
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED

@@ -12,9 +12,6 @@ from planner.analysis.failures.components import components_of
 from planner.analysis.failures.effects import OUTAGE, RANKS, UNKNOWN, UNNOTICED
 from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.analysis.placement.drain import drain_node
-from planner.core.assumptions import assumed_places, confirm
-from planner.core.guessed_hardware import assumes_client_feeds
-from planner.core.paths import with_value
 from planner.designer.quick_start import quick_start
 from planner.documents.chapters.resilience import worst_impact
 from planner.documents.chapters.summary_failures import worst_failures
@@ -22,6 +19,9 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.headroom import capacity
 from planner.documents.proposal.failures import SUBJECTS, outcome_of
 from planner.documents.proposal.preparation import prepare
+from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.guessed_hardware import assumes_client_feeds
+from planner.engine.core.paths import with_value
 from planner.engine.schema import Requirement
 from planner.offers.clauses import Clause
 from planner.offers.stored_texts import clause_of

@@ -15,11 +15,11 @@ import pytest
 from django.test import Client
 
 from planner import plan_json
-from planner.core.baseline import start_change, without_baseline
-from planner.core.paths import map_parts
-from planner.core.purchase_marking import with_upgrades_marked
 from planner.documents.chapters.summary_tables import purchase_table
 from planner.documents.proposal.preparation import prepare
+from planner.engine.core.baseline import start_change, without_baseline
+from planner.engine.core.paths import map_parts
+from planner.engine.core.purchase_marking import with_upgrades_marked
 from planner.models import Plan as PlanRow, User
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.licenses import split_packs

@@ -6,10 +6,10 @@ import pytest
 
 from clusterwright import recommend
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import REPLACEABLE, ChangeRequest
 from planner.designer.planned_changes import ChangeError
+from planner.engine.core.baseline import start_change
 from planner.offers.purchases import purchases
 from planner.recommendation.completion import design_request
 from planner.recommendation.requested_change import plan_request

@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 from planner import plan_json
-from planner.core.accepted_findings import subject_state
-from planner.core.value_changes import changes
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
+from planner.engine.core.accepted_findings import subject_state
+from planner.engine.core.value_changes import changes
 from planner.rules import check
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 

@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from planner import plan_json
-from planner.core.assumptions import is_assumed
-from planner.core.ownership import as_today, with_ownership
-from planner.core.paths import PartIndex, map_parts
-from planner.core.pending_purchases import as_change
-from planner.core.value_changes import changes
 from planner.designer.quick_start import quick_start
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.ownership import as_today, with_ownership
+from planner.engine.core.paths import PartIndex, map_parts
+from planner.engine.core.pending_purchases import as_change
+from planner.engine.core.value_changes import changes
 from planner.recommendation import recommend
 from planner.recommendation.completion import is_safe_to_save
 from planner.recommendation.goals import goals_for

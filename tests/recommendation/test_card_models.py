@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.paths import map_parts
 from planner.designer.quick_start import quick_start
+from planner.engine.core.paths import map_parts
 from planner.engine.schema import Certification
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.pieces import pieces

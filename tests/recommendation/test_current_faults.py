@@ -9,10 +9,10 @@ from planner.analysis.failures import failure_matrix
 from planner.cli import main
 from planner.comparison.change_lines import change_lines
 from planner.comparison.changes import changes
-from planner.core.accepted_findings import remove_accepted
-from planner.core.health import was_found_healthy, without_health
-from planner.core.rename_detection import apply_renames
 from planner.documents.chapters.summary_failures import CAPTION, worst_failures
+from planner.engine.core.accepted_findings import remove_accepted
+from planner.engine.core.health import was_found_healthy, without_health
+from planner.engine.core.rename_detection import apply_renames
 from planner.recommendation.headline import assessment_headline
 from planner.rules import check
 from planner.rules.problems import problems

@@ -7,7 +7,7 @@ import pytest
 import clusterwright
 from planner.analysis.network_atc import uses_network_atc
 from planner.change_plan import change_plan
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.recommendation import recommend
 from planner.rules import check
 from tests.documents.change_steps.reading import steps_of, text_of

@@ -6,11 +6,11 @@ import pytest
 
 from planner.analysis.placement.live_migration import preferred_link
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change, without_baseline
-from planner.core.link_speeds import link_gbps
-from planner.core.paths import change_part, with_value
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest
+from planner.engine.core.baseline import start_change, without_baseline
+from planner.engine.core.link_speeds import link_gbps
+from planner.engine.core.paths import change_part, with_value
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.pieces import switch_piece
 from planner.recommendation import recommend

@@ -7,11 +7,11 @@ import pytest
 import clusterwright
 from planner.change_plan import change_plan
 from planner.change_plan.work import Manual, Reconnect
-from planner.core.assumptions import confirm
-from planner.core.formatting import gib
-from planner.core.paths import with_value
-from planner.core.rename_detection import apply_renames
 from planner.documents.change_steps import task_steps
+from planner.engine.core.assumptions import confirm
+from planner.engine.core.formatting import gib
+from planner.engine.core.paths import with_value
+from planner.engine.core.rename_detection import apply_renames
 from planner.recommendation import recommend
 from planner.recommendation.remedies import CHANGE_KEYS, all_remedies
 from planner.recommendation.remedies.settings import NOT_RECOMMENDED

@@ -4,8 +4,8 @@ import pytest
 
 from planner import plan_json
 from planner.change_plan import change_plan
-from planner.core.ownership import with_ownership
-from planner.core.paths import with_value
+from planner.engine.core.ownership import with_ownership
+from planner.engine.core.paths import with_value
 from planner.recommendation import recommend
 from tests.recommendation.designs import ENTERED, client_cluster, faults, keys
 from tests.support.clusters import any_cluster, for_any_cluster

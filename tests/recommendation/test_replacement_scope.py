@@ -5,9 +5,9 @@ from functools import cache
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.baseline import retired_devices
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest, apply_request
+from planner.engine.core.baseline import retired_devices
 from planner.engine.schema import Switch
 from planner.offers.cable_materials import ROUTES, cable_lines
 from planner.recommendation import recommend

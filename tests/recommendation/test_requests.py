@@ -6,8 +6,8 @@ import pytest
 
 import clusterwright
 from planner.change_plan import change_plan
-from planner.core.paths import with_value
 from planner.designer.change_request import ChangeRequest
+from planner.engine.core.paths import with_value
 from planner.recommendation import recommend
 from planner.recommendation.requested_change import plan_request
 from tests.recommendation.designs import ENTERED, client_cluster, keys

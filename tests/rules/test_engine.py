@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from planner import plan_json, rules
-from planner.core.accepted_findings import move_accepted, subject_state
-from planner.core.plan import VERSIONS
-from planner.core.subject_labels import field_at, subject_label
+from planner.engine.core.accepted_findings import move_accepted, subject_state
+from planner.engine.core.plan import VERSIONS
+from planner.engine.core.subject_labels import field_at, subject_label
 from planner.engine.schema import AcceptedFinding
 from planner.paths import source_files
 from planner.rules import RULES, Level, check, pack_version

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.rules import check
 from tests.support.builders import example
 

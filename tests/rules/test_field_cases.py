@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.core.paths import change_part
+from planner.engine.core.paths import change_part
 from planner.recommendation.search import recommend
 from planner.rules import check
 

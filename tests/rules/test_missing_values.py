@@ -11,9 +11,9 @@ from typing import get_args
 import pytest
 from hypothesis import strategies as st
 
-from planner.core.paths import path
-from planner.core.references import ref_of
-from planner.core.structure import field_annotations
+from planner.engine.core.paths import path
+from planner.engine.core.references import ref_of
+from planner.engine.core.structure import field_annotations
 from planner.engine.schema import Network
 from planner.rules import check
 from tests.designs import DESIGNS

@@ -11,10 +11,10 @@ from string import ascii_lowercase, ascii_uppercase
 import pytest
 from hypothesis import strategies as st
 
-from planner.core.paths import names_in, path
-from planner.core.plan import Plan
-from planner.core.references import ref_of, reference_faults
-from planner.core.structure import field_annotations, part_of
+from planner.engine.core.paths import names_in, path
+from planner.engine.core.plan import Plan
+from planner.engine.core.references import ref_of, reference_faults
+from planner.engine.core.structure import field_annotations, part_of
 from planner.rules import check
 from tests.support.any_plan import BENT, SOUND, for_any
 

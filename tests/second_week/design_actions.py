@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from django.urls import reverse
 
-from planner.core.paths import change_part
+from planner.engine.core.paths import change_part
 from planner.models import Nic
 from tests.second_week.invariants import hardware_of
 from tests.second_week.person import main_form

@@ -8,7 +8,7 @@ from django.utils import timezone
 from lxml import html
 
 from planner.change_plan import change_plan, dated_tasks
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.services.project_dates import project_dates
 from planner.web.wizard.steps import tasks_step
 from tests.second_week.board import Board, parts_of_change, parts_of_migration

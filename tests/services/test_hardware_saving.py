@@ -16,9 +16,9 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner import plan_json
-from planner.core.baseline import start_change
-from planner.core.paths import change_part
 from planner.engine import schema
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import change_part
 from planner.models import Hba, Nic, Node, Project, Storage, StorageArray
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.recycle_bin import move_to_recycle_bin

@@ -6,7 +6,7 @@ import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
-from planner.core.renaming import rename_references
+from planner.engine.core.renaming import rename_references
 from planner.engine.schema import LiveMigration, Quorum
 from planner.models import Plan as PlanRow, SectionDocument
 from planner.plan_json import InvalidPlanError

@@ -6,9 +6,9 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.core.baseline import start_change
-from planner.core.stored_baseline import starts_from
 from planner.designer.planned_changes import add_node
+from planner.engine.core.baseline import start_change
+from planner.engine.core.stored_baseline import starts_from
 from planner.engine.schema import Client, Requirement
 from planner.models import Guest, Node, Role
 from planner.offers.purchases import purchases

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from planner.core.hardware import HardwareModel
+from planner.engine.core.hardware import HardwareModel
 from planner.engine.schema import Nic
 from planner.importers.hardware_list import hardware_list
 from planner.importers.table_export import write_table

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.core.vms import split_by_volume
+from planner.engine.core.vms import split_by_volume
 from planner.engine.schema import Vm, VmDisk
 from planner.sizing.vm_volumes import place_vms
 

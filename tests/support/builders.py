@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from planner import plan_json
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import (
     Certification,
     Hba,

@@ -6,9 +6,9 @@ import uuid
 from itertools import cycle
 
 from planner.as_built import compare_with_cluster
-from planner.core.plan import at_least
-from planner.core.vms import split_by_volume
 from planner.documents.build_steps.vm_data import PRIORITIES, vm_names
+from planner.engine.core.plan import at_least
+from planner.engine.core.vms import split_by_volume
 from planner.engine.schema.fields import normalize_wwn
 from planner.importers.cluster_report import read_cluster_report
 

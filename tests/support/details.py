@@ -1,6 +1,6 @@
 """Details that a consultant fills in after pricing, and the projects in which that is tried."""
 
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.models import Plan as PlanRow
 from planner.services.offers.options import save_as_option
 from planner.services.plans.saving import create_plan

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.core.ownership import as_today
+from planner.engine.core.ownership import as_today
 from planner.engine.schema import Observation
 from tests.support.builders import example
 

@@ -4,12 +4,12 @@ from datetime import date
 from random import Random
 
 import clusterwright
-from planner.core.assumptions import confirm, has_assumed_growth, is_assumed
-from planner.core.kept_hosts import kept_hosts
-from planner.core.paths import with_value
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english import headroom, scope
 from planner.documents.proposal.preparation import gather_facts, prepare
+from planner.engine.core.assumptions import confirm, has_assumed_growth, is_assumed
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.paths import with_value
 from planner.recommendation import recommend
 from planner.rules import check
 from planner.rules.guesses import CORES_RULE

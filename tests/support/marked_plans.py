@@ -5,10 +5,10 @@ from dataclasses import is_dataclass, replace
 from typing import Literal, get_args, get_origin
 
 from planner import plan_json
-from planner.core.far_ends import map_far_ends
-from planner.core.paths import names_in
-from planner.core.plan import Plan
-from planner.core.structure import field_annotations, is_part_list
+from planner.engine.core.far_ends import map_far_ends
+from planner.engine.core.paths import names_in
+from planner.engine.core.plan import Plan
+from planner.engine.core.structure import field_annotations, is_part_list
 
 MARK = "qzx"
 PRODUCTS = {"vendor", "model", "driver", "firmware", "policy", "catalog_url"}

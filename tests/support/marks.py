@@ -9,7 +9,7 @@ from django.http import HttpResponse
 from django.test import override_settings
 
 from planner import plan_json
-from planner.core.price_list import ListedPrice
+from planner.engine.core.price_list import ListedPrice
 from planner.engine.schema import Client
 from planner.models import Plan as PlanRow, User
 from planner.offers.schema import Price

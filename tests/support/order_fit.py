@@ -7,9 +7,9 @@ from planner.analysis.connections.cable_counts import cable_kinds
 from planner.analysis.connections.cables import device_at_other_end
 from planner.analysis.connections.port_speeds import port_speed
 from planner.analysis.network_layout.cables import port_groups
-from planner.core.known_hardware.adapters import ONBOARD
-from planner.core.ownership import is_owned, with_ownership
-from planner.core.paths import part_at
+from planner.engine.core.known_hardware.adapters import ONBOARD
+from planner.engine.core.ownership import is_owned, with_ownership
+from planner.engine.core.paths import part_at
 from planner.engine.schema import Nic, StorageArray, Switch
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.connectors import connector

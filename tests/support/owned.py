@@ -1,6 +1,6 @@
 """Marks a plan's hardware as the client's own."""
 
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 
 SERVERS, ARRAYS, SWITCHES = EVERYTHING = ("nodes/*", "storage/arrays/*", "switches/*")
 

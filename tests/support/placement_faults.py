@@ -6,7 +6,7 @@ from math import fsum
 
 from planner.analysis.capacity.memory import node_memory
 from planner.analysis.placement.model import VMS_PER_HOST, VMS_PER_HOST_LATER, Placement
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, Vm
 
 DUST = 1e-6  # GiB and vCPUs; rounding errors of binary fractions are smaller

@@ -5,10 +5,10 @@ from functools import cache
 
 from django.utils import timezone
 
-from planner.core.baseline import start_change
-from planner.core.paths import change_part
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import change_part
 from planner.models import Plan as PlanRow, Project, Release
 from planner.plan_json import fingerprint_of
 from planner.services import sharing

@@ -14,13 +14,13 @@ from zlib import crc32
 
 from hypothesis import strategies as st
 
-from planner.core.caching import cache_for_process
-from planner.core.closed_dates import calendar_faults
-from planner.core.maintenance_window import window_faults
-from planner.core.plan import Plan
-from planner.core.references import ref_of
-from planner.core.renaming import canonical
-from planner.core.structure import KEYS, field_annotations
+from planner.engine.core.caching import cache_for_process
+from planner.engine.core.closed_dates import calendar_faults
+from planner.engine.core.maintenance_window import window_faults
+from planner.engine.core.plan import Plan
+from planner.engine.core.references import ref_of
+from planner.engine.core.renaming import canonical
+from planner.engine.core.structure import KEYS, field_annotations
 from planner.engine.schema.fields import Amount, FreeText, Normalized, Ref, WholeNumber
 from planner.rules import RULES, Level
 from planner.rules.team_policy import TeamPolicy

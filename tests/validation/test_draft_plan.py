@@ -3,7 +3,7 @@
 import pytest
 
 from planner import plan_json, sandbox
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Interface
 from planner.validation import draft_plan
 from planner.validation.draft_plan import UNNAMED_SWITCH, plan_from_validation_report

@@ -2,7 +2,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.plan import VERSIONS
+from planner.engine.core.plan import VERSIONS
 from planner.engine.schema import Directory, Host, Storage, VirtualSan
 from planner.rules import check
 from planner.validation.forecast import ExpectedOutcome, forecast

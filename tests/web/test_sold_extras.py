@@ -7,9 +7,9 @@ import pytest
 from django.db.models import QuerySet
 
 from planner.change_plan import dated_tasks
-from planner.core.formatting import TIMES, date
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.work import work_stages
+from planner.engine.core.formatting import TIMES, date
 from planner.models import Release
 from planner.offers.materials import OWNED
 from planner.offers.sold_materials import NOT_ORDERED, NOT_SOLD

@@ -5,9 +5,9 @@ from typing import NamedTuple
 
 from planner.analysis.capacity.license_versions import license_edition, license_version
 from planner.analysis.capacity.licenses import NodeLicenses, licenses, node_licenses
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan, at_least
-from planner.core.vms import vms_by_guest
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.vms import vms_by_guest
 from planner.engine.schema import Node
 from planner.engine.schema.fields import Edition, Version
 

@@ -4,8 +4,8 @@ from math import ceil
 
 from planner.analysis.capacity.array_space import array_spaces, volumes_by_array
 from planner.analysis.capacity.volume_space import unplaced_spaces, volume_spaces
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import StorageArray
 
 

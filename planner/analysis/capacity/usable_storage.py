@@ -2,7 +2,7 @@
 
 from planner.analysis.capacity.array_space import array_spaces
 from planner.analysis.capacity.storage_pool import pool_space
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 
 def usable_storage_gib(plan: Plan) -> float | None:

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import zip_longest
 
-from planner.core.grouping import by_key
+from planner.engine.core.grouping import by_key
 from planner.engine.schema import ArrayPort, Hba, Nic, Node, StorageArray
 
 SharedPart = tuple[str | None, ...]  # an array, controller or card that a node's cables use

@@ -10,10 +10,10 @@ from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
 from planner.analysis.connections.direct_cables import direct_partners, second_ends
 from planner.analysis.connections.storage_paths import array_cables
 from planner.analysis.connections.switch_links import switch_links
-from planner.core.caching import once_per_plan
-from planner.core.link_speeds import link_gbps
-from planner.core.paths import part_at
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.link_speeds import link_gbps
+from planner.engine.core.paths import part_at
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba, Nic, Node, StorageArray, Switch
 
 Purpose = Literal[

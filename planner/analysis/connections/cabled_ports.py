@@ -6,11 +6,11 @@ from dataclasses import dataclass, replace
 from planner.analysis.connections.racks import Device
 from planner.analysis.connections.storage_paths import fabric_of, network_of
 from planner.analysis.connections.switch_links import switch_links, uplinks
-from planner.core.caching import once_per_plan
-from planner.core.host_ports import is_direct, physical_port, ports
-from planner.core.hosted_arrays import is_hosted
-from planner.core.paths import Position, path
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.host_ports import is_direct, physical_port, ports
+from planner.engine.core.hosted_arrays import is_hosted
+from planner.engine.core.paths import Position, path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 
 Use = tuple[str, str]  # a cable's purpose, such as ("network", its name)

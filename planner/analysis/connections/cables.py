@@ -8,9 +8,9 @@ from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
 from planner.analysis.connections.direct_cables import direct_partners
 from planner.analysis.connections.racks import Device
 from planner.analysis.disjoint_sets import DisjointSets
-from planner.core.grouping import by_key
-from planner.core.labels import choices
-from planner.core.plan import Plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.labels import choices
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Cable, CableColour, Node, StorageArray, Switch
 
 CLIENT_NETWORK = "Client network"  # the other end of an uplink

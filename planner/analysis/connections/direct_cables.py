@@ -9,10 +9,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from planner.analysis.connections.array_cables import ArrayCable, is_short_for, normalize
 from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
 from planner.analysis.connections.storage_paths import array_cables
-from planner.core.caching import once_per_plan
-from planner.core.grouping import by_key
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba, Nic, Node, StorageArray
 
 

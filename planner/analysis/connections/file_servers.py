@@ -1,6 +1,6 @@
 """Determines the networks over which the nodes reach an SMB file server."""
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Network, StorageArray
 
 

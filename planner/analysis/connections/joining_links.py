@@ -5,8 +5,8 @@ from itertools import pairwise
 
 from planner.analysis.connections.cable_counts import Purpose
 from planner.analysis.connections.switch_networks import linked_groups
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 
 CABLES_PER_LINK = 2
 

@@ -1,7 +1,7 @@
 """Finds clusters in which a LUN can appear as several disks, because they lack MPIO."""
 
 from planner.analysis.connections.storage_paths import certain_paths
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 
 def has_paths_without_mpio(plan: Plan) -> bool:

@@ -4,7 +4,7 @@ from typing import NamedTuple
 
 from planner.analysis.connections.port_numbers import ports_by_switch, ports_today
 from planner.analysis.connections.port_speeds import port_speed
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Switch
 
 

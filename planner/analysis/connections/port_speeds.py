@@ -13,12 +13,12 @@ from planner.analysis.connections.route_cables import joins_rooms
 from planner.analysis.connections.storage_paths import network_of
 from planner.analysis.connections.switch_links import SwitchLink
 from planner.analysis.connections.switch_networks import link_networks, network_nics
-from planner.core.host_ports import ports
-from planner.core.link_speeds import limit_to_switch, link_gbps
-from planner.core.ownership import with_ownership
-from planner.core.paths import part_at
-from planner.core.plan import Plan
-from planner.core.rooms import room_routes
+from planner.engine.core.host_ports import ports
+from planner.engine.core.link_speeds import limit_to_switch, link_gbps
+from planner.engine.core.ownership import with_ownership
+from planner.engine.core.paths import part_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import room_routes
 from planner.engine.schema import Hba, Nic, Node, StorageArray
 
 BMC_GBPS = 1

@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address, ip_network
 
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Network
 
 Subnet = IPv4Network | IPv6Network

@@ -2,8 +2,8 @@
 
 from dataclasses import dataclass
 
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Switch
 
 

@@ -8,10 +8,10 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from planner.analysis.connections.storage_paths import network_of
 from planner.analysis.connections.switch_links import SwitchLink, switch_links, uplinks
-from planner.core.caching import once_per_plan
-from planner.core.host_ports import vm_switches
-from planner.core.plan import Plan
-from planner.core.traffic_classes import ROCE
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.host_ports import vm_switches
+from planner.engine.core.plan import Plan
+from planner.engine.core.traffic_classes import ROCE
 from planner.engine.schema import Network, Nic, VirtualSwitch
 
 Names = frozenset[str]  # of switches, as they are spelled in the plan

@@ -19,7 +19,7 @@ from planner.analysis.failures.impact import Impact
 from planner.analysis.failures.open_values import OpenValue, open_device_values, open_settings
 from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.analysis.failures.volume_state import volume_state
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 
 @dataclass(frozen=True, slots=True)

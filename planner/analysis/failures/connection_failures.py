@@ -11,7 +11,7 @@ from planner.analysis.failures.failed_components import failed_components
 from planner.analysis.failures.impact import Impact
 from planner.analysis.failures.single_points import identically_cabled
 from planner.analysis.failures.vm_outcomes import SharedResults
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 
 def has_redundant_connections(plan: Plan) -> bool:

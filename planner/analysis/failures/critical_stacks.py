@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator
 
 from planner.analysis.failures.network_links import switch_cabling
 from planner.analysis.failures.wiring import CableEnd, NodeWiring, wiring_by_kind
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan
 
 
 @once_per_plan

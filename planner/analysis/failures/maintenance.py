@@ -4,7 +4,7 @@ from itertools import permutations
 
 from planner.analysis.failures.identical_components import group_components
 from planner.analysis.placement.failure_scenarios import failure_during_maintenance
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 MAX_NODE_GROUPS = 4  # groups of identical nodes whose pairs are simulated
 

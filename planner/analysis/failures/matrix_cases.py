@@ -19,7 +19,7 @@ from planner.analysis.failures.impact import Impact
 from planner.analysis.failures.row_titles import PLACES
 from planner.analysis.failures.vm_outcomes import SharedResults
 from planner.analysis.failures.vm_requirements import intact_cluster
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 LostShares = dict[Hashable, float]  # the share of the paths to each target that a failure removes
 ALL_PATHS = 1 - 1e-9  # allows for rounding errors

@@ -2,8 +2,8 @@
 
 from planner.analysis.connections.storage_paths import stack_members
 from planner.analysis.failures.components import Component, components_of, says_kind
-from planner.core.host_ports import ports
-from planner.core.plan import Plan
+from planner.engine.core.host_ports import ports
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 
 SWITCHES = {"ethernet": "Ethernet switches", "fibre_channel": "Fibre Channel switches"}

@@ -7,9 +7,9 @@ from planner.analysis.failures.components import Component, components_text
 from planner.analysis.failures.failed_components import WITNESS, Device
 from planner.analysis.failures.impact import Impact
 from planner.analysis.failures.wiring import node_wiring
-from planner.core.caching import once_per_plan
-from planner.core.name_ranges import list_items, natural_sorted
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.name_ranges import list_items, natural_sorted
+from planner.engine.core.plan import Plan
 
 PATH_KINDS = ("nic", "hba", "card", "switch", "fabric", "controller", "link")
 NAMED = 4  # maximum names listed in a sentence; the rest are counted

@@ -14,10 +14,10 @@ from planner.analysis.capacity.storage_pool import drive_roles, pool_volumes
 from planner.analysis.fault_domains import pool_domains
 from planner.analysis.quorum.pool_quorum import has_majority, tolerated_server_failures
 from planner.analysis.resiliency import FOR_TWO_SERVERS, RACK_LEVEL, TOLERATES
-from planner.core.caching import once_per_plan
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
-from planner.core.unread_nodes import nodes_with_unknown_drives
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
+from planner.engine.core.unread_nodes import nodes_with_unknown_drives
 from planner.engine.schema import Volume
 
 

@@ -25,15 +25,15 @@ from planner.analysis.failures.room_conditions import (
 )
 from planner.analysis.fault_domains import fault_domains, pool_domains
 from planner.analysis.quorum.sites import site_topology
-from planner.core.caching import once_per_plan
-from planner.core.formatting import and_list
-from planner.core.guessed_hardware import guessed_hardware
-from planner.core.health import fault_heading, faults_preventing_drain
-from planner.core.hosted_arrays import host_of, is_hosted
-from planner.core.name_ranges import natural_sorted
-from planner.core.plan import Plan
-from planner.core.rooms import internet_site, site_noun
-from planner.core.standby import standby_ports
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.formatting import and_list
+from planner.engine.core.guessed_hardware import guessed_hardware
+from planner.engine.core.health import fault_heading, faults_preventing_drain
+from planner.engine.core.hosted_arrays import host_of, is_hosted
+from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import internet_site, site_noun
+from planner.engine.core.standby import standby_ports
 from planner.engine.schema import StorageArray
 
 Owner = Literal["network", "storage", "facilities", "client"]

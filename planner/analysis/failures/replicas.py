@@ -1,7 +1,7 @@
 """Determines which array takes over from another one. Array names are casefolded."""
 
 from planner.analysis.connections.storage_paths import paths
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, StorageArray
 
 SYNCHRONOUS_MS = 5  # Storage Replica needs a shorter round trip to replicate synchronously (HB-10)

@@ -3,10 +3,16 @@
 from collections.abc import Iterator
 
 from planner.analysis.failures.replicas import serving_arrays
-from planner.core.assumptions import is_assumed
-from planner.core.formatting import and_list, gbps, ms
-from planner.core.plan import Plan
-from planner.core.rooms import internet_site, mirror_array, primary_arrays, room_routes, site_noun
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.formatting import and_list, gbps, ms
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import (
+    internet_site,
+    mirror_array,
+    primary_arrays,
+    room_routes,
+    site_noun,
+)
 from planner.engine.schema import SiteLink
 
 

@@ -16,8 +16,8 @@ from planner.analysis.fault_domains import (
     why_not_racks,
 )
 from planner.analysis.resiliency import FOR_TWO_SERVERS, RACK_LEVEL, RESILIENCY_WORDS
-from planner.core.formatting import pluralize
-from planner.core.hosted_arrays import hosted_arrays
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.hosted_arrays import hosted_arrays
 from planner.engine.schema import StorageArray, Volume
 
 

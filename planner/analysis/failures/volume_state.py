@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from planner.analysis.failures.cluster_state import ClusterState, witness_disk
 from planner.analysis.failures.pool_copies import PoolDamage
 from planner.analysis.failures.replicas import serving_arrays, storage_replica_of
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Volume
 
 

@@ -4,7 +4,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba, Nic, Node
 
 STORAGE = frozenset({"iscsi", "smb"})

@@ -13,8 +13,8 @@ from planner.analysis.placement.model import (
     node_rooms,
     owner_sets_by_node,
 )
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, Vm
 
 

@@ -9,15 +9,15 @@ from dataclasses import dataclass
 from itertools import permutations, product
 from typing import Literal
 
-from planner.core.caching import once_per_plan
-from planner.core.grouping import by_key
-from planner.core.known_hardware.processors import (
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.known_hardware.processors import (
     generation_of,
     has_features_of,
     vendor_of,
 )
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, Processor
 
 MismatchKind = Literal["vendor", "generation"]

@@ -11,10 +11,10 @@ from planner.analysis.placement.after_failure import place_after_failure
 from planner.analysis.placement.model import Placement, bitmask, missing_fields, vm_instances
 from planner.analysis.placement.placement import place_all
 from planner.analysis.quorum.sites import SiteNodes, site_topology
-from planner.core.caching import once_per_plan
-from planner.core.formatting import format_rounded, pluralize
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.formatting import format_rounded, pluralize
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.engine.schema.vms import Growth, Vm
 
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from planner.analysis.placement.model import NodeRoom, VmKind, owner_sets_by_node
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 Tied = Mapping[int, Sequence[VmKind]]
 

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from planner.analysis.failures import FailureResult
-from planner.core.formatting import date
+from planner.engine.core.formatting import date
 from planner.engine.schema import Requirement
 
 

@@ -6,13 +6,13 @@ from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.failures.components import powered_components
 from planner.analysis.placement import place_all
 from planner.analysis.plan_field import PlanField
-from planner.core.formatting import join_names
-from planner.core.host_ports import ports
-from planner.core.labels import label, lower_first
-from planner.core.paths import names_in, path
-from planner.core.plan import Plan
-from planner.core.subject_labels import field_at, subject_label
-from planner.core.vms import virtual_nics
+from planner.engine.core.formatting import join_names
+from planner.engine.core.host_ports import ports
+from planner.engine.core.labels import label, lower_first
+from planner.engine.core.paths import names_in, path
+from planner.engine.core.plan import Plan
+from planner.engine.core.subject_labels import field_at, subject_label
+from planner.engine.core.vms import virtual_nics
 from planner.engine.schema import Node, StorageArray, Switch
 
 

@@ -5,10 +5,10 @@ from planner.analysis.failures.explanations import LIMITS
 from planner.analysis.placement.tolerance import placement_tolerance
 from planner.analysis.requirements.answers import Answer
 from planner.analysis.requirements.gaps import describe_gaps, space_gaps
-from planner.core.caching import once_per_plan
-from planner.core.formatting import growth_text, pluralize, whole_gib
-from planner.core.labels import lower_first
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.formatting import growth_text, pluralize, whole_gib
+from planner.engine.core.labels import lower_first
+from planner.engine.core.plan import Plan
 
 
 @once_per_plan

@@ -8,9 +8,9 @@ from planner.analysis.replica_gaps import replica_gaps
 from planner.analysis.requirements.answers import Answer
 from planner.analysis.requirements.gaps import describe_gaps
 from planner.analysis.requirements.resilience import check_failures, single_failures
-from planner.core.formatting import pluralize
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 
 
 def check_recovery(plan: Plan) -> Answer:

@@ -13,10 +13,10 @@ from planner.analysis.plan_field import PlanField
 from planner.analysis.replica_gaps import takeover_gaps
 from planner.analysis.requirements.answers import Answer
 from planner.analysis.requirements.gaps import describe_gaps, device_path, wiring_gaps
-from planner.core.caching import once_per_plan
-from planner.core.guessed_hardware import assumes_client_feeds
-from planner.core.plan import Plan
-from planner.core.vms import total_load
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.guessed_hardware import assumes_client_feeds
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import total_load
 
 COMPONENTS = tuple(kind for kind in KINDS if kind not in ("rack", "site"))
 

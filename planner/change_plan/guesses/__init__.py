@@ -7,8 +7,8 @@ because the plan has no place for the answer.
 from planner.change_plan.guesses.model import Fact, OpenGuess
 from planner.change_plan.guesses.situation import situation_of
 from planner.change_plan.guesses.table import FACT_BY_KEY, FACTS
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan
 
 __all__ = ["FACTS", "FACT_BY_KEY", "Fact", "OpenGuess", "open_guesses"]
 

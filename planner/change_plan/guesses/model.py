@@ -5,10 +5,10 @@ from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
 from planner.change_plan.guesses.situation import Situation, WorkKind
-from planner.core.assumptions import is_assumed
-from planner.core.paths import Names, parts_at
-from planner.core.plan import Plan
-from planner.core.structure import UNSET
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.paths import Names, parts_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.structure import UNSET
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -10,9 +10,9 @@ from planner.change_plan.model import Task
 from planner.change_plan.planning import change_plan
 from planner.change_plan.starting_point import as_change
 from planner.change_plan.work import Kind, VisitNode
-from planner.core.baseline import devices, renamed_baseline
-from planner.core.ownership import with_ownership
-from planner.core.plan import Plan
+from planner.engine.core.baseline import devices, renamed_baseline
+from planner.engine.core.ownership import with_ownership
+from planner.engine.core.plan import Plan
 from planner.offers.licenses import license_pieces
 
 # Any result for a running cluster counts as "advice", since another answer could call for more

@@ -14,8 +14,8 @@ from planner.change_plan.shared_space import space_assumptions
 from planner.change_plan.starting_point import starting_point
 from planner.change_plan.vm_files import unlocated_vms
 from planner.change_plan.work import BuildCluster, CableArray
-from planner.core.assumptions import has_assumed_growth
-from planner.core.formatting import (
+from planner.engine.core.assumptions import has_assumed_growth
+from planner.engine.core.formatting import (
     and_list,
     choice,
     gib,
@@ -27,15 +27,15 @@ from planner.core.formatting import (
     value_text,
     whole_gib,
 )
-from planner.core.guessed_hardware import (
+from planner.engine.core.guessed_hardware import (
     guessed_topics,
     guessed_volumes,
     has_guessed_controllers,
 )
-from planner.core.labels import version_name
-from planner.core.plan import Plan
-from planner.core.rooms import site_noun
-from planner.core.vms import disks_by_volume, total_load
+from planner.engine.core.labels import version_name
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import site_noun
+from planner.engine.core.vms import disks_by_volume, total_load
 from planner.engine.schema import StorageArray
 from planner.rules.fixes.edits import faulty_subjects
 from planner.sizing.pool import NESTED

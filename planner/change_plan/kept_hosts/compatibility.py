@@ -18,8 +18,8 @@ from planner.change_plan.vm_versions import (
     has_dynamic_mode,
     vms_needing_sse42,
 )
-from planner.core.paths import names_in
-from planner.core.plan import Plan, at_least
+from planner.engine.core.paths import names_in
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Vm
 from planner.vm_moves.choices import rollback_days
 

@@ -13,10 +13,10 @@ from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.moves import stop_cause
 from planner.change_plan.work import BuildCluster
-from planner.core.formatting import join_names
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
-from planner.core.renaming import without_broken_references
+from planner.engine.core.formatting import join_names
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import without_broken_references
 from planner.engine.schema import Witness
 from planner.vm_moves.choices import choices_of, rollback_days
 

@@ -8,7 +8,7 @@ from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.model import Confirmation
 from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.new_cluster.wording import STOP_REASONS
-from planner.core.formatting import join_names, pluralize
+from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.schema import OldHost
 from planner.vm_moves.appliances import possible_appliances
 from planner.vm_moves.choices import source_platform

@@ -7,7 +7,7 @@ from planner.analysis.placement.feasibility import fits_in_any_order, reason_aga
 from planner.analysis.placement.model import NO_LIMIT, NodeRoom, VmKind, bitmask
 from planner.analysis.placement.node_capacity import NodeCapacity
 from planner.analysis.placement.packing import pack_vms
-from planner.core.grouping import by_key
+from planner.engine.core.grouping import by_key
 
 SEARCH_STEPS = 2000
 

@@ -11,9 +11,9 @@ from planner.analysis.capacity.licenses import needs_rights, node_licenses
 from planner.analysis.capacity.owned_licenses import planned_shortfalls, shortfalls
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.planning import change_plan
-from planner.core.caching import once_per_plan
-from planner.core.kept_hosts import kept_hosts
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.plan import Plan
 
 
 def interim_cores(plan: Plan) -> int:

@@ -10,11 +10,11 @@ from planner.change_plan.kept_hosts.storage_obstacles import needed_space_gib
 from planner.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
 from planner.change_plan.model import ChangePlan, Confirmation
 from planner.change_plan.vm_versions import vms_needing_sse42
-from planner.core.formatting import and_list, join_names, storage_size, version
-from planner.core.grouping import by_key
-from planner.core.kept_hosts import kept_hosts
-from planner.core.ownership import added_capacity_gib
-from planner.core.plan import Plan, at_least
+from planner.engine.core.formatting import and_list, join_names, storage_size, version
+from planner.engine.core.grouping import by_key
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.ownership import added_capacity_gib
+from planner.engine.core.plan import Plan, at_least
 from planner.vm_moves.choices import choices_of, source_platform
 
 

@@ -12,10 +12,10 @@ from planner.analysis.capacity.array_space import (
 )
 from planner.analysis.spare_lun import unused_lun
 from planner.change_plan.new_cluster.host_moves import host_moves
-from planner.core.formatting import join_names, storage_size
-from planner.core.hosted_arrays import hosted_arrays
-from planner.core.ownership import added_capacity_gib
-from planner.core.plan import Plan
+from planner.engine.core.formatting import join_names, storage_size
+from planner.engine.core.hosted_arrays import hosted_arrays
+from planner.engine.core.ownership import added_capacity_gib
+from planner.engine.core.plan import Plan
 
 SPARE_LUN_GIB = 1
 

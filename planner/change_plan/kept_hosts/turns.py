@@ -18,8 +18,8 @@ from planner.change_plan.new_cluster.moves import wave_of
 from planner.change_plan.new_cluster.waves import with_dates_and_pilot
 from planner.change_plan.order_reasons import PILOT_FIRST
 from planner.change_plan.own_order import rearranged
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan
 
 HAS_STARTED = "The work on the hosts has started, so the tasks up to that point keep their order."
 

@@ -15,10 +15,10 @@ from planner.change_plan.kept_hosts.work import (
 )
 from planner.change_plan.model import Task
 from planner.change_plan.wording import Wording, describe
-from planner.core.formatting import and_list, gib, join_names, pluralize
-from planner.core.kept_hosts import keeps_name, kept_hosts
-from planner.core.ownership import added_memory_gib
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list, gib, join_names, pluralize
+from planner.engine.core.kept_hosts import keeps_name, kept_hosts
+from planner.engine.core.ownership import added_memory_gib
+from planner.engine.core.plan import Plan
 
 MAX_NAMES = 4
 TEST_RISK = "If a test finds a fault, the VMs on the cluster may stop."

@@ -8,9 +8,9 @@ from planner.analysis.capacity.guessed_demands import eased
 from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
 from planner.change_plan.effect import Effect, undecided
 from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.core.formatting import gib
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.formatting import gib
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 
 
 class NewMemory:

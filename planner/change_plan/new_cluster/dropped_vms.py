@@ -4,10 +4,10 @@ from dataclasses import replace
 
 from planner.analysis.placement.model import instance_names, vm_instances
 from planner.change_plan.new_cluster.successors import vm_successors
-from planner.core.baseline import existing_device
-from planner.core.name_ranges import natural_sorted
-from planner.core.plan import Plan
-from planner.core.vm_origins import is_recorded_as_new
+from planner.engine.core.baseline import existing_device
+from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.plan import Plan
+from planner.engine.core.vm_origins import is_recorded_as_new
 from planner.engine.schema import Vm
 
 MAX_PAIRS = 5  # More rows than this share one question.

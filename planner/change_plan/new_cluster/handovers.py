@@ -15,10 +15,10 @@ from planner.change_plan.new_cluster.wave_names import unused_name
 from planner.change_plan.shared_space import SharedSpace, short_for_copies
 from planner.change_plan.vm_files import vm_volumes
 from planner.change_plan.work import VolumeChange
-from planner.core.formatting import and_list, gib
-from planner.core.grouping import by_key
-from planner.core.guessed_hardware import guessed_volumes
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list, gib
+from planner.engine.core.grouping import by_key
+from planner.engine.core.guessed_hardware import guessed_volumes
+from planner.engine.core.plan import Plan
 from planner.engine.schema import FixedWave
 
 

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from planner.analysis.placement.model import instance_names
 from planner.change_plan.new_cluster.successors import vm_successors
-from planner.core.plan import Plan
-from planner.core.renaming import without_broken_references
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import without_broken_references
 
 
 def with_vms_kept(before: Plan, after: Plan, moved: Collection[str]) -> Plan:

@@ -4,9 +4,9 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 
 from planner.analysis.placement.model import instance_names
-from planner.core.formatting import join_names
-from planner.core.plan import Plan
-from planner.core.vms import has_shared_disk
+from planner.engine.core.formatting import join_names
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import has_shared_disk
 from planner.vm_moves.rows import shared_files
 
 

@@ -9,9 +9,9 @@ from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.starting_point import StartingPoint
 from planner.change_plan.work import BuildCluster
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan
-from planner.core.rename_detection import apply_renames
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan
+from planner.engine.core.rename_detection import apply_renames
 from planner.engine.schema import Switch, Vm, Volume
 
 OWN_LISTS = (("storage", "volumes"), ("virtual_switches",))

@@ -14,10 +14,10 @@ from planner.change_plan.new_cluster.fixed_waves import (
 )
 from planner.change_plan.new_cluster.shared_disks import separated_vms, separation_message
 from planner.change_plan.new_cluster.wave_names import WAVE, numbered_names
-from planner.core.formatting import join_names
-from planner.core.kept_hosts import kept_hosts
-from planner.core.name_ranges import natural_sorted
-from planner.core.plan import Plan
+from planner.engine.core.formatting import join_names
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.plan import Plan
 from planner.engine.schema import FixedWave
 
 RELOAD = "Reload the page, and choose again."

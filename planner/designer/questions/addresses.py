@@ -11,16 +11,16 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from planner.analysis.network_layout.networks import free_name
 from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
-from planner.core.assumptions import is_assumed
-from planner.core.formatting import and_list
-from planner.core.paths import Names, map_parts, parts_at, pattern_of
-from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.designer.questions.answer_checks import subnet_fault, vlan_fault
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.addresses import is_host
 from planner.designer.stages.networks import lan_of
 from planner.designer.wiring import VM_NETWORK, is_named_after_vlan, with_networks
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.formatting import and_list
+from planner.engine.core.paths import Names, map_parts, parts_at, pattern_of
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Network
 from planner.engine.schema.fields import normalize_address, normalize_subnet
 

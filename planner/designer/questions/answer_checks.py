@@ -11,20 +11,20 @@ from typing import TYPE_CHECKING
 
 from planner.analysis.connections.subnets import addresses_in_use
 from planner.analysis.network_layout.free_ranges import LAST_VLAN
-from planner.core import derived_values
-from planner.core.assumptions import assumed_fields
-from planner.core.formatting import pluralize
-from planner.core.known_hardware import processors
-from planner.core.labels import version_name
-from planner.core.paths import with_value
-from planner.core.plan import Plan
-from planner.core.quantities import GROWTH
 from planner.designer.nic_cards import MAX_NICS
 from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.controllers import STANDBY
 from planner.designer.stages.storage import FIRST_VERSION, POOL, storage_types
 from planner.designer.unlike_cards import fits_card_tables
+from planner.engine.core import derived_values
+from planner.engine.core.assumptions import assumed_fields
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.known_hardware import processors
+from planner.engine.core.labels import version_name
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.quantities import GROWTH
 from planner.engine.schema.fields import normalize_address, normalize_subnet
 from planner.sizing.node_count import max_cluster_nodes
 from planner.sizing.vms import is_sized

@@ -9,7 +9,6 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from planner.core.formatting import plain_text
 from planner.designer.nic_cards import PORTS_PER_CARD
 from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.answers import QUESTIONS, Answers, default_answers
@@ -20,6 +19,7 @@ from planner.designer.questions.old_hosts import HostEntry
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.server_texts import ServerEntry
 from planner.designer.stages.storage import POOL
+from planner.engine.core.formatting import plain_text
 from planner.engine.schema.fields import Version, normalize_line
 from planner.importers.import_report import ImportReport
 from planner.importers.vms.files import MAX_BYTES, NotAnExportError, read_inventory

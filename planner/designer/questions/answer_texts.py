@@ -5,14 +5,14 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any, get_args
 
-from planner.core import quantities
-from planner.core.processor_counts import NUMBER_WORDS
-from planner.core.typed_addresses import read_dns_server, read_domain, split_addresses
-from planner.core.vm_origins import Origin
 from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.certification import Lookup
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.vms import vm_row
+from planner.engine.core import quantities
+from planner.engine.core.processor_counts import NUMBER_WORDS
+from planner.engine.core.typed_addresses import read_dns_server, read_domain, split_addresses
+from planner.engine.core.vm_origins import Origin
 from planner.engine.schema import Certification, Vm
 from planner.engine.schema.fields import Version, normalize_date, normalize_line
 

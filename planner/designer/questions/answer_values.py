@@ -7,10 +7,10 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from planner.core.amounts import AmbiguousError
-from planner.core.faults import FieldFault
-from planner.core.quantities import Percentage, Quantity, UnreadWordsError
 from planner.designer.questions.question import AnswersError
+from planner.engine.core.amounts import AmbiguousError
+from planner.engine.core.faults import FieldFault
+from planner.engine.core.quantities import Percentage, Quantity, UnreadWordsError
 
 
 class Fallback(NamedTuple):

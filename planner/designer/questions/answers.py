@@ -7,10 +7,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, fields, replace
 from typing import Any, Literal, get_args
 
-from planner.core import quantities
-from planner.core.faults import FieldFault
-from planner.core.plan import VERSIONS, Plan
-from planner.core.software import sold_software
 from planner.designer.nic_cards import NicKind, usual_nics
 from planner.designer.port_patterns import ARRAY_PORTS, HBAS, SWITCHES, WIRING
 from planner.designer.port_traffic import Ports, entered_ports
@@ -65,6 +61,10 @@ from planner.designer.stages.rooms import ROUND_TRIP, ROUTE_SPEED
 from planner.designer.stages.servers import CORES, MEMORY
 from planner.designer.stages.vms import example_vms
 from planner.designer.teaming import TEAMINGS, teaming_of
+from planner.engine.core import quantities
+from planner.engine.core.faults import FieldFault
+from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.software import sold_software
 from planner.engine.schema import CapacityPolicy, OldHost, OwnedLicenses, Software, Vm
 from planner.engine.schema.fields import Environment, Installation, Scenario, Version
 from planner.sizing.node_size import VCPUS_PER_CORE, usual_node_count

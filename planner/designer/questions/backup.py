@@ -7,8 +7,11 @@ from dataclasses import replace
 from itertools import count
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from planner.core import quantities
-from planner.core.backup import (
+from planner.designer.questions.answer_texts import split_parts
+from planner.designer.questions.question import AnswersError
+from planner.designer.stages.vms import vm_row
+from planner.engine.core import quantities
+from planner.engine.core.backup import (
     BACKUP_FIELDS,
     USUAL_RETENTION,
     backup_vm,
@@ -16,12 +19,9 @@ from planner.core.backup import (
     sells_backup,
     sold_protection,
 )
-from planner.core.plan import Plan
-from planner.core.renaming import without_broken_references
-from planner.core.vms import vm_by_name
-from planner.designer.questions.answer_texts import split_parts
-from planner.designer.questions.question import AnswersError
-from planner.designer.stages.vms import vm_row
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.vms import vm_by_name
 from planner.engine.schema.purchases import MAX_PLACE_LENGTH
 
 if TYPE_CHECKING:

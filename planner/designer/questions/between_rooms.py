@@ -5,11 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-from planner.core.assumptions import is_assumed
-from planner.core.grouping import common
-from planner.core.paths import Names, with_value
-from planner.core.plan import Plan
-from planner.core.rooms import mirror_array, primary_arrays, room_routes, rooms_of
 from planner.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.designer.questions.room_limits import NEEDS_TWO_ROOMS
 from planner.designer.second_room import (
@@ -20,6 +15,11 @@ from planner.designer.second_room import (
     without_mirror,
 )
 from planner.designer.stages.rooms import MBPS_PER_GBPS, with_witness_outside
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.grouping import common
+from planner.engine.core.paths import Names, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import mirror_array, primary_arrays, room_routes, rooms_of
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -3,9 +3,9 @@
 import re
 from typing import NamedTuple
 
-from planner.core.processor_counts import NUMBER_WORDS, split_count
-from planner.core.quantities import SPEED
 from planner.designer.nic_cards import Rdma
+from planner.engine.core.processor_counts import NUMBER_WORDS, split_count
+from planner.engine.core.quantities import SPEED
 
 PORT_WORDS = {**NUMBER_WORDS, "dp": 2, "qp": 4}
 GBPS = r"(?:[124]00|10|25|40|50|2\.5|1|5)"

@@ -15,18 +15,18 @@ from dataclasses import replace
 from itertools import product
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from planner.core.assumptions import confirm, is_assumed
-from planner.core.baseline import existing_device
-from planner.core.grouping import by_key
-from planner.core.kept_hosts import kept_hosts, kept_node_names
-from planner.core.name_series import next_name
-from planner.core.ownership import existing_server
-from planner.core.paths import Names, map_parts, path, with_value
-from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.designer.nic_cards import Rdma, card_model, nic_kind, usual_nics
 from planner.designer.questions.certification import with_model
 from planner.designer.unlike_cards import min_port_count, unlike_nodes
+from planner.engine.core.assumptions import confirm, is_assumed
+from planner.engine.core.baseline import existing_device
+from planner.engine.core.grouping import by_key
+from planner.engine.core.kept_hosts import kept_hosts, kept_node_names
+from planner.engine.core.name_series import next_name
+from planner.engine.core.ownership import existing_server
+from planner.engine.core.paths import Names, map_parts, path, with_value
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Nic, Node
 from planner.rules.checks.network.bandwidth import FAST_GBPS
 

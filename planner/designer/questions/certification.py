@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from planner.core.hardware import model_name, split_vendor
-from planner.core.model_changes import is_other_model
-from planner.core.paths import map_parts, parts_at
-from planner.core.plan import Plan
 from planner.designer.questions.question import AnswersError
+from planner.engine.core.hardware import model_name, split_vendor
+from planner.engine.core.model_changes import is_other_model
+from planner.engine.core.paths import map_parts, parts_at
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Certification, Hba, Nic, Node, StorageArray
 from planner.engine.schema.fields import same_name
 

@@ -7,8 +7,8 @@ as a model name only if nothing in it could change the hardware.
 import re
 from typing import NamedTuple
 
-from planner.core.hardware import split_vendor
 from planner.designer.questions.answer_texts import COUNT
+from planner.engine.core.hardware import split_vendor
 
 NAME = "name"
 WORD_START = r"(?<![^\W_])(?<![0-9][.,])"

@@ -7,12 +7,12 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from planner.analysis.several_clusters import names_in_use
-from planner.core.assumptions import follow_assumed, is_assumed
-from planner.core.name_series import extend_names, free_names
-from planner.core.plan import Plan
-from planner.core.rename_detection import apply_renames
 from planner.designer.assumptions import assume_fields, with_entered
 from planner.designer.node_copies import NODE_NAME_FIELD
+from planner.engine.core.assumptions import follow_assumed, is_assumed
+from planner.engine.core.name_series import extend_names, free_names
+from planner.engine.core.plan import Plan
+from planner.engine.core.rename_detection import apply_renames
 from planner.sizing.node_size import FIRST_NODE
 
 if TYPE_CHECKING:

@@ -4,14 +4,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.core.computer_names import computer_name
-from planner.core.faults import FieldFault
-from planner.core.formatting import join_names, pluralize
-from planner.core.name_series import free_names
 from planner.designer.questions.cards import NodeCards
 from planner.designer.questions.old_hosts import completed_by
 from planner.designer.questions.server_texts import ServerEntry
 from planner.designer.questions.servers import Server
+from planner.engine.core.computer_names import computer_name
+from planner.engine.core.faults import FieldFault
+from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.name_series import free_names
 from planner.engine.schema import OldHost
 from planner.sizing.node_size import FIRST_NODE
 

@@ -6,14 +6,14 @@ from math import floor
 from typing import TYPE_CHECKING, Any
 
 from planner.analysis.capacity.array_space import is_calculated_minimum
-from planner.core.assumptions import is_assumed
-from planner.core.baseline import is_client_hardware
-from planner.core.formatting import storage_size
-from planner.core.grouping import common
-from planner.core.plan import Plan
 from planner.designer.assumptions import assume_values, with_entered
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.storage import BLOCK_STORAGE
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.baseline import is_client_hardware
+from planner.engine.core.formatting import storage_size
+from planner.engine.core.grouping import common
+from planner.engine.core.plan import Plan
 from planner.engine.schema import StorageArray
 
 if TYPE_CHECKING:

@@ -5,17 +5,17 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-from planner.core import quantities
-from planner.core.added_parts import differs
-from planner.core.assumptions import is_assumed
-from planner.core.baseline import is_client_hardware
-from planner.core.grouping import common
-from planner.core.paths import Names, find_value, map_parts
-from planner.core.plan import Plan
 from planner.designer.assumptions import with_entered
 from planner.designer.questions.answer_texts import amount
 from planner.designer.questions.question import Turn, question
 from planner.designer.stages.switches import storage_switches, with_twins
+from planner.engine.core import quantities
+from planner.engine.core.added_parts import differs
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.baseline import is_client_hardware
+from planner.engine.core.grouping import common
+from planner.engine.core.paths import Names, find_value, map_parts
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Switch
 
 if TYPE_CHECKING:

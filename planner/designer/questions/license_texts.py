@@ -4,9 +4,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import fields
 from typing import Any
 
-from planner.core.labels import choices
-from planner.core.quantities import LICENSED_CORES, Quantity
 from planner.designer.questions.question import AnswersError
+from planner.engine.core.labels import choices
+from planner.engine.core.quantities import LICENSED_CORES, Quantity
 from planner.engine.schema import OwnedLicenses
 
 KEYS = tuple(field.name for field in fields(OwnedLicenses))

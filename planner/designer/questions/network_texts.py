@@ -6,10 +6,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from string import digits
 from typing import Any
 
-from planner.core import quantities
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
-from planner.core.typed_addresses import with_prefix_length
 from planner.designer.nic_cards import Rdma
 from planner.designer.questions.addresses import Numbering, name_key
 from planner.designer.questions.answer_texts import (
@@ -20,6 +16,10 @@ from planner.designer.questions.answer_texts import (
 from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
+from planner.engine.core import quantities
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
+from planner.engine.core.typed_addresses import with_prefix_length
 
 RDMA: dict[str, Rdma] = {"roce": "roce_v2", "rocev2": "roce_v2", "iwarp": "iwarp"}
 RDMA_TYPE = re.compile(

@@ -5,8 +5,6 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from planner.core.formatting import and_list
-from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes
 from planner.designer.nic_cards import (
     NicKind,
@@ -20,6 +18,8 @@ from planner.designer.port_traffic import (
     traffic_types,
 )
 from planner.designer.teaming import usual_teaming, with_teaming
+from planner.engine.core.formatting import and_list
+from planner.engine.core.plan import Plan
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -8,10 +8,6 @@ from dataclasses import replace
 from itertools import count
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from planner.core.hardware import model_name
-from planner.core.kept_hosts import existing_hosts, kept_hosts, other_nodes
-from planner.core.known_hardware.processors import processor_vendor
-from planner.core.plan import Plan, with_migration
 from planner.designer.host_nodes import ANY_NODE, nodes_of_retired_hosts, with_described_hosts
 from planner.designer.questions import answer_checks, answer_texts
 from planner.designer.questions.answer_values import ValueReader
@@ -22,6 +18,10 @@ from planner.designer.questions.network_texts import parse_cards
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.server_texts import parse_server
 from planner.designer.questions.servers import Server, with_nodes
+from planner.engine.core.hardware import model_name
+from planner.engine.core.kept_hosts import existing_hosts, kept_hosts, other_nodes
+from planner.engine.core.known_hardware.processors import processor_vendor
+from planner.engine.core.plan import Plan, with_migration
 from planner.engine.schema import MigrationChoices, Node, OldHost, Processor
 from planner.engine.schema.migration import BootDevice
 from planner.sizing.node_count import max_cluster_nodes

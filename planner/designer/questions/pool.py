@@ -6,12 +6,12 @@ from dataclasses import replace
 from math import floor
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from planner.core.grouping import common
-from planner.core.paths import Names, map_parts, parts_at
-from planner.core.plan import Plan
 from planner.designer.assumptions import assume_changes, with_entered
 from planner.designer.stages.capacity import resiliency_values
 from planner.designer.stages.storage import POOL, shared_volumes
+from planner.engine.core.grouping import common
+from planner.engine.core.paths import Names, map_parts, parts_at
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Drive, Volume
 from planner.sizing.pool import NVME
 

@@ -8,17 +8,17 @@ from itertools import count
 from string import ascii_uppercase
 from typing import TYPE_CHECKING, Any
 
-from planner.core.assumptions import confirm_edited
-from planner.core.copies import copy_as
-from planner.core.derived_values import YEARS_OF_GROWTH, default_title, total_growth_percent
-from planner.core.paths import path
-from planner.core.plan import Plan
-from planner.core.renaming import without_broken_references
-from planner.core.structure import UNSET, shape_of
-from planner.core.vms import vm_by_name
 from planner.designer.assumptions import assume
 from planner.designer.questions.backup import with_backup
 from planner.designer.running_cluster import without_client_hardware
+from planner.engine.core.assumptions import confirm_edited
+from planner.engine.core.copies import copy_as
+from planner.engine.core.derived_values import YEARS_OF_GROWTH, default_title, total_growth_percent
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.structure import UNSET, shape_of
+from planner.engine.core.vms import vm_by_name
 from planner.engine.schema import Vm
 
 if TYPE_CHECKING:

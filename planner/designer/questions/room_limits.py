@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from planner.core.plan import Plan, at_least
-from planner.core.rooms import has_like_rooms
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.storage import POOL, has_simple_storage
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.rooms import has_like_rooms
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -3,10 +3,10 @@
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from planner.core.rooms import ROOM_COUNT
 from planner.designer.questions.between_rooms import NEITHER_ROOM
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.rooms import UNNAMED
+from planner.engine.core.rooms import ROOM_COUNT
 
 NUMBERS = {"1": 1, "one": 1, "2": 2, "two": 2}
 

@@ -12,11 +12,6 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from planner.analysis.resiliency import RACK_LEVEL
-from planner.core.assumptions import is_assumed, without_stale_assumptions
-from planner.core.paths import Names, map_parts, parts_at, with_value
-from planner.core.plan import Plan
-from planner.core.renaming import rename_all_references, without_broken_references
-from planner.core.rooms import ROOM_COUNT, first_room_switches, rooms_of
 from planner.designer.assumptions import assume_fields, assume_values, with_entered
 from planner.designer.port_patterns import HBAS, NICS, PORTS
 from planner.designer.questions.question import AnswersError
@@ -30,6 +25,11 @@ from planner.designer.second_room import (
     with_twin_switches,
     without_mirror,
 )
+from planner.engine.core.assumptions import is_assumed, without_stale_assumptions
+from planner.engine.core.paths import Names, map_parts, parts_at, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import rename_all_references, without_broken_references
+from planner.engine.core.rooms import ROOM_COUNT, first_room_switches, rooms_of
 from planner.engine.schema import Node, Site
 
 if TYPE_CHECKING:

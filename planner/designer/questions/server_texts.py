@@ -5,15 +5,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from planner.core import quantities
-from planner.core.hardware import split_vendor
-from planner.core.known_hardware.processors import (
-    find_processor,
-    is_processor_model,
-    processor_vendor,
-)
-from planner.core.processor_counts import BRAND, COUNT_BEFORE, NUMBER, SIGN, split_count
-from planner.core.quantities import MEMORY_TRAITS, PER_NODE, THREADS
 from planner.designer.questions.answer_texts import (
     COUNT,
     ONLY_A_NUMBER,
@@ -38,6 +29,15 @@ from planner.designer.questions.descriptions import (
 from planner.designer.questions.network_texts import parse_cards
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
+from planner.engine.core import quantities
+from planner.engine.core.hardware import split_vendor
+from planner.engine.core.known_hardware.processors import (
+    find_processor,
+    is_processor_model,
+    processor_vendor,
+)
+from planner.engine.core.processor_counts import BRAND, COUNT_BEFORE, NUMBER, SIGN, split_count
+from planner.engine.core.quantities import MEMORY_TRAITS, PER_NODE, THREADS
 from planner.sizing.node_count import THREADS_PER_CORE
 
 NOT_CHOSEN = ("", "to be chosen", "to be decided", "not chosen", "open", "unknown")

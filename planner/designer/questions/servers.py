@@ -7,15 +7,6 @@ from math import inf
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from planner.analysis.several_clusters import names_in_use
-from planner.core.assumptions import is_assumed
-from planner.core.baseline import existing_device, renamed_baseline
-from planner.core.kept_hosts import kept_hosts, kept_node_names, other_nodes
-from planner.core.known_hardware.processors import processor_vendor
-from planner.core.name_series import free_names
-from planner.core.paths import Names, find_value, map_parts, replace_at
-from planner.core.plan import Plan
-from planner.core.renaming import rename_all_references
-from planner.core.value_changes import changes
 from planner.designer.assumptions import assume_changes, with_entered, with_reason
 from planner.designer.host_nodes import as_new_server, nodes_of_retired_hosts
 from planner.designer.node_copies import (
@@ -28,6 +19,15 @@ from planner.designer.node_copies import (
 from planner.designer.questions.certification import with_model
 from planner.designer.questions.question import AnswersError
 from planner.designer.reasons import USUAL_NODE_COUNT
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.baseline import existing_device, renamed_baseline
+from planner.engine.core.kept_hosts import kept_hosts, kept_node_names, other_nodes
+from planner.engine.core.known_hardware.processors import processor_vendor
+from planner.engine.core.name_series import free_names
+from planner.engine.core.paths import Names, find_value, map_parts, replace_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import rename_all_references
+from planner.engine.core.value_changes import changes
 from planner.engine.schema import Node
 from planner.sizing.node_count import in_sites
 from planner.sizing.node_size import FIRST_NODE

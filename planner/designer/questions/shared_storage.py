@@ -10,15 +10,6 @@ from typing import TYPE_CHECKING, Any
 from planner.analysis.failures.cluster_state import witness_disk
 from planner.analysis.failures.volume_state import array_of_volume
 from planner.analysis.network_layout.cables import port_groups
-from planner.core.array_types import is_equallogic_or_nimble
-from planner.core.baseline import is_other_storage
-from planner.core.copies import copy_as
-from planner.core.paths import Names, map_parts, with_value
-from planner.core.plan import Plan
-from planner.core.renaming import without_broken_references
-from planner.core.rooms import cloud_witness
-from planner.core.standby import dormant_ports, standby_ports
-from planner.core.vms import disks_by_volume
 from planner.designer.assumptions import assume_changes, assume_fields
 from planner.designer.edit import Edit
 from planner.designer.questions.certification import HARDWARE, with_model
@@ -32,6 +23,15 @@ from planner.designer.stages.controllers import (
 )
 from planner.designer.stages.storage import BLOCK_STORAGE, IN_FABRIC, SIDES, new_hba
 from planner.designer.wiring import without_idle_storage_networks
+from planner.engine.core.array_types import is_equallogic_or_nimble
+from planner.engine.core.baseline import is_other_storage
+from planner.engine.core.copies import copy_as
+from planner.engine.core.paths import Names, map_parts, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.rooms import cloud_witness
+from planner.engine.core.standby import dormant_ports, standby_ports
+from planner.engine.core.vms import disks_by_volume
 from planner.engine.schema import Hba, Nic, StorageArray, Witness
 
 if TYPE_CHECKING:

@@ -6,12 +6,12 @@ from collections.abc import Mapping
 from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any
 
-from planner.core.plan import Plan
-from planner.core.quantities import CALS
-from planner.core.software import may_sell_software
-from planner.core.vms import vm_by_name
 from planner.designer.questions.license_texts import read_choice, read_count, refuse_unknown_keys
 from planner.designer.questions.question import AnswersError
+from planner.engine.core.plan import Plan
+from planner.engine.core.quantities import CALS
+from planner.engine.core.software import may_sell_software
+from planner.engine.core.vms import vm_by_name
 from planner.engine.schema import Software
 
 if TYPE_CHECKING:

@@ -3,9 +3,6 @@
 import re
 from typing import Any, get_args
 
-from planner.core.formatting import choice
-from planner.core.hardware import split_vendor
-from planner.core.quantities import CAPACITY, CONNECTORS, DRIVE_SIZE, PER_NODE, in_terabytes
 from planner.designer.questions.addresses import name_key
 from planner.designer.questions.answer_texts import (
     COUNT,
@@ -30,6 +27,9 @@ from planner.designer.questions.descriptions import (
 from planner.designer.questions.pool import MEDIA, Cache
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.storage import POOL
+from planner.engine.core.formatting import choice
+from planner.engine.core.hardware import split_vendor
+from planner.engine.core.quantities import CAPACITY, CONNECTORS, DRIVE_SIZE, PER_NODE, in_terabytes
 from planner.sizing.pool import Resiliency
 
 STORAGE_TYPE = details_pattern(

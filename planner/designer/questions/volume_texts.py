@@ -4,11 +4,11 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from planner.core.quantities import FREE_PERCENT, VOLUME_FREE_SPACE, VOLUME_SIZE, Quantity
 from planner.designer.questions.answer_texts import SEPARATOR
 from planner.designer.questions.answer_values import ValueReader
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.volumes import VolumeRow
+from planner.engine.core.quantities import FREE_PERCENT, VOLUME_FREE_SPACE, VOLUME_SIZE, Quantity
 
 FREE = re.compile(r"\bfree\b", re.IGNORECASE)
 FORMAT = 'Use the format {"CSV01": "4 TB, 8% free"}. The free space is optional.'

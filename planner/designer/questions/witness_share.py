@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from planner.core.assumptions import is_assumed
-from planner.core.plan import Plan
 from planner.designer.assumptions import assume_values, with_entered
 from planner.designer.questions.kept_storage import YES_OR_NO
 from planner.designer.questions.question import AnswersError
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.plan import Plan
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -6,17 +6,17 @@ from math import ceil
 
 from planner.analysis.network_layout.addresses import with_array_ports
 from planner.analysis.network_layout.cables import STORAGE
-from planner.core.array_types import has_one_port_per_controller
-from planner.core.name_series import next_name
-from planner.core.ownership import added_controllers
-from planner.core.paths import Names, parts_at, with_value
-from planner.core.plan import Plan
-from planner.core.rooms import primary_arrays
 from planner.designer.edit import Edit
 from planner.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, WIRING
 from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stage import stage
 from planner.designer.stages.storage import ARRAY_MODEL, SIDES, has_direct_hbas
+from planner.engine.core.array_types import has_one_port_per_controller
+from planner.engine.core.name_series import next_name
+from planner.engine.core.ownership import added_controllers
+from planner.engine.core.paths import Names, parts_at, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import primary_arrays
 from planner.engine.schema import ArrayPort, StorageArray
 
 MAX_SAS_PORTS = 4  # per controller, one for each node (STO-SAS-02)

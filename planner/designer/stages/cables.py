@@ -12,11 +12,6 @@ from planner.analysis.network_layout.cables import (
     switches_of,
     with_cables,
 )
-from planner.core.array_types import has_port_failover
-from planner.core.grouping import by_key
-from planner.core.paths import Names, map_parts, parts_at
-from planner.core.plan import Plan
-from planner.core.standby import twin_ports, with_expected_standby
 from planner.designer.edit import Edit
 from planner.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, SWITCHES, WIRING
 from planner.designer.stage import stage
@@ -24,6 +19,11 @@ from planner.designer.stages import array_ports, cable_ends, kept_array
 from planner.designer.stages.storage import ARRAY_MODEL, IN_FABRIC, array_at, has_new_type
 from planner.designer.stages.switches import storage_switches, switch_names, with_twins
 from planner.designer.wiring import duties, has_cable, unplug
+from planner.engine.core.array_types import has_port_failover
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import Names, map_parts, parts_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.standby import twin_ports, with_expected_standby
 from planner.engine.schema import ArrayPort, Hba, Nic, Node, StorageArray
 
 

@@ -6,15 +6,15 @@ from math import ceil
 from string import ascii_uppercase
 
 from planner.analysis.connections.storage_paths import array_cables
-from planner.core.array_types import is_active_passive, is_single_controller_nas
-from planner.core.baseline import is_client_hardware
-from planner.core.copies import copy_as
-from planner.core.name_series import extend_names
-from planner.core.paths import Names, map_parts
-from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.stage import stage
 from planner.designer.stages.storage import ARRAY_MODEL, SIDES
+from planner.engine.core.array_types import is_active_passive, is_single_controller_nas
+from planner.engine.core.baseline import is_client_hardware
+from planner.engine.core.copies import copy_as
+from planner.engine.core.name_series import extend_names
+from planner.engine.core.paths import Names, map_parts
+from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, StorageArray
 
 STANDBY = "storage/arrays/*/standby_controller"

@@ -3,16 +3,16 @@
 from dataclasses import replace
 
 from planner.analysis.connections.storage_paths import array_cables
-from planner.core.assumptions import is_assumed
-from planner.core.baseline import existing_device, renamed_baseline
-from planner.core.grouping import by_key
-from planner.core.name_series import next_name
-from planner.core.paths import Names, map_parts, with_value
-from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.port_patterns import ARRAY_PORTS, HBAS
 from planner.designer.stage import stage
 from planner.designer.stages.array_ports import MAX_SAS_PORTS
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.baseline import existing_device, renamed_baseline
+from planner.engine.core.grouping import by_key
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import Names, map_parts, with_value
+from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Hba, Node
 
 

@@ -2,14 +2,14 @@
 
 from dataclasses import replace
 
-from planner.core.grouping import common
-from planner.core.kept_hosts import existing_hosts, kept_hosts
-from planner.core.known_hardware.nodes import known_vendor
-from planner.core.known_hardware.processors import vendor_of
-from planner.core.paths import Names, map_parts
-from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.stage import stage
+from planner.engine.core.grouping import common
+from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
+from planner.engine.core.known_hardware.nodes import known_vendor
+from planner.engine.core.known_hardware.processors import vendor_of
+from planner.engine.core.paths import Names, map_parts
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 
 

@@ -19,12 +19,12 @@ from planner.analysis.network_layout.free_ranges import (
 )
 from planner.analysis.network_layout.networks import NetworkDefaults, free_name
 from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
-from planner.core.paths import map_parts
-from planner.core.plan import Plan
 from planner.designer.assumptions import has_example_lan
 from planner.designer.edit import WHOLE_PLAN, Edit, Values
 from planner.designer.stage import stage
 from planner.designer.wiring import has_entered_addresses, private_role
+from planner.engine.core.paths import map_parts
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Network
 
 DOMAIN = "corp.example.com"

@@ -4,13 +4,13 @@ from dataclasses import replace
 from typing import Any
 
 from planner.analysis.network_layout.networks import free_name
-from planner.core.paths import Names, map_parts, parts_at, with_value
-from planner.core.plan import Plan
-from planner.core.rooms import room_routes, rooms_of
 from planner.designer.edit import Edit
 from planner.designer.port_patterns import HBAS, NICS
 from planner.designer.second_room import local_switches
 from planner.designer.stage import stage
+from planner.engine.core.paths import Names, map_parts, parts_at, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import room_routes, rooms_of
 from planner.engine.schema import Site
 from planner.rules.checks.quorum.sites import CAMPUS_MS
 

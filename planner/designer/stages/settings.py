@@ -1,14 +1,6 @@
 """Suggests the settings of the cluster, its hosts, live migration and updates."""
 
 from planner.analysis.several_clusters import names_in_use
-from planner.core.derived_values import (
-    default_iqn,
-    default_organizational_unit,
-    default_vm_path,
-)
-from planner.core.name_series import free_names
-from planner.core.paths import with_value
-from planner.core.plan import Plan, at_least
 from planner.designer.edit import WHOLE_PLAN, Edit, Values
 from planner.designer.stage import stage
 from planner.designer.stages.kept_hosts import needs_compatibility
@@ -16,6 +8,14 @@ from planner.designer.stages.storage import (
     POOL,
     has_new_type,
 )
+from planner.engine.core.derived_values import (
+    default_iqn,
+    default_organizational_unit,
+    default_vm_path,
+)
+from planner.engine.core.name_series import free_names
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Node
 from planner.rules.fixes.migration import fitting_performance_option
 

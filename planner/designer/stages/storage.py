@@ -6,15 +6,20 @@ from typing import Any
 
 from planner.analysis.network_layout.cables import is_cabled_directly
 from planner.analysis.network_layout.networks import free_name
-from planner.core.name_series import free_names
-from planner.core.paths import Names, map_parts, with_value
-from planner.core.plan import Plan, at_least
-from planner.core.renaming import without_broken_references
-from planner.core.rooms import first_room_switches, has_like_rooms, mirror_array, primary_arrays
 from planner.designer.edit import WHOLE_PLAN, Edit, Values
 from planner.designer.second_room import with_mirror, with_twin_switches
 from planner.designer.stage import stage
 from planner.designer.stages.nodes import POWER_FEEDS
+from planner.engine.core.name_series import free_names
+from planner.engine.core.paths import Names, map_parts, with_value
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.rooms import (
+    first_room_switches,
+    has_like_rooms,
+    mirror_array,
+    primary_arrays,
+)
 from planner.engine.schema import ArrayPort, Hba, Node, StorageArray, Switch, Volume
 from planner.engine.schema.fields import Version
 from planner.sizing.pool import NVME

@@ -2,11 +2,11 @@
 
 from dataclasses import replace
 
-from planner.core.kept_hosts import kept_node_names
-from planner.core.paths import Names, map_parts
-from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.stage import stage
+from planner.engine.core.kept_hosts import kept_node_names
+from planner.engine.core.paths import Names, map_parts
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Drive, Hba
 from planner.vm_moves.choices import source_platform
 

@@ -4,15 +4,15 @@ The first pair serves the LAN. A second pair without uplinks is dedicated to sto
 A second room repeats these switches, and links each to its twin in the first.
 """
 
-from planner.core.baseline import is_client_hardware
-from planner.core.plan import Plan
-from planner.core.rooms import first_room_switches, switch_twins
 from planner.designer.edit import Edit, Values
 from planner.designer.port_traffic import has_shared_subnet
 from planner.designer.second_room import LINK_CABLES, twin_links
 from planner.designer.stage import stage
 from planner.designer.stages.nodes import POWER_FEEDS
 from planner.designer.wiring import unplug
+from planner.engine.core.baseline import is_client_hardware
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import first_room_switches, switch_twins
 from planner.engine.schema import Switch
 
 LARGEST_MTU = 9000

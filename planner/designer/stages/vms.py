@@ -3,15 +3,15 @@
 from dataclasses import replace
 from functools import lru_cache, partial
 
-from planner.core.assumptions import is_assumed, without_stale_assumptions
-from planner.core.guest_os import parse_guest_os
-from planner.core.labels import version_name
-from planner.core.paths import Names, map_parts
-from planner.core.plan import Plan, at_least
-from planner.core.renaming import without_broken_references
 from planner.designer.edit import Edit, Values
 from planner.designer.running_cluster import is_recorded
 from planner.designer.stage import stage
+from planner.engine.core.assumptions import is_assumed, without_stale_assumptions
+from planner.engine.core.guest_os import parse_guest_os
+from planner.engine.core.labels import version_name
+from planner.engine.core.paths import Names, map_parts
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.renaming import without_broken_references
 from planner.engine.schema import Vm, VmDisk, VmNic
 from planner.rules.checks.vms.vms import is_too_old_for_generation_2
 

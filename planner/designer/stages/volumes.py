@@ -5,12 +5,6 @@ from dataclasses import replace
 from itertools import islice
 
 from planner.analysis.capacity.volume_space import corrected_loads
-from planner.core.assumptions import is_assumed
-from planner.core.name_series import names_after
-from planner.core.paths import with_value
-from planner.core.plan import Plan
-from planner.core.rooms import primary_arrays
-from planner.core.vms import volumes_of
 from planner.designer.edit import Edit, Values, only_missing
 from planner.designer.stage import stage
 from planner.designer.stages.capacity import (
@@ -27,6 +21,12 @@ from planner.designer.stages.storage import (
     volume_format,
 )
 from planner.designer.stages.vms import completes_vms, placeholders
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.name_series import names_after
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import primary_arrays
+from planner.engine.core.vms import volumes_of
 from planner.engine.schema import Vm, Volume
 from planner.sizing.vm_volumes import SIMILAR_LOAD, place_vms, stored_gib, volume_loads
 from planner.sizing.volumes import volume_count, volume_size_factor

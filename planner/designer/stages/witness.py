@@ -4,13 +4,6 @@ from collections import Counter
 from dataclasses import asdict, replace
 from itertools import count
 
-from planner.core.derived_values import (
-    default_witness_path,
-)
-from planner.core.paths import with_value
-from planner.core.plan import Plan, at_least
-from planner.core.rooms import rooms_of
-from planner.core.vms import volumes_of
 from planner.designer.edit import Edit, Values
 from planner.designer.stage import stage
 from planner.designer.stages.settings import FIRST_CLUSTER
@@ -20,6 +13,13 @@ from planner.designer.stages.storage import (
     has_new_type,
     has_simple_storage,
 )
+from planner.engine.core.derived_values import (
+    default_witness_path,
+)
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.rooms import rooms_of
+from planner.engine.core.vms import volumes_of
 from planner.engine.schema import Volume, Witness
 from planner.rules.fixes.quorum import propose_witness, with_disk_witness
 from planner.rules.fixes.storage import volume_for_validation

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterable
 
-from planner.core.plan import Plan
 from planner.diagrams.cluster.model import Mark
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Certification
 
 BEST_FIRST: tuple[Mark, ...] = ("certified", "unknown", "not-certified")

@@ -1,10 +1,10 @@
 """Decides which devices a drawing marks as new or upgraded."""
 
-from planner.core.added_parts import increase, is_other_processor, new_cards, new_gpus
-from planner.core.baseline import Device, existing_device
-from planner.core.plan import Plan
 from planner.diagrams.cluster.model import Change
 from planner.diagrams.cluster.options import DrawingOptions
+from planner.engine.core.added_parts import increase, is_other_processor, new_cards, new_gpus
+from planner.engine.core.baseline import Device, existing_device
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 
 

@@ -4,16 +4,16 @@ from collections.abc import Iterator, Sequence
 
 from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.analysis.placement import place_all
-from planner.core.formatting import join_names, pluralize
-from planner.core.grouping import by_key
-from planner.core.name_ranges import abbreviate_names
-from planner.core.plan import Plan
 from planner.diagrams.cluster.key import MARK_TEXTS
 from planner.diagrams.cluster.model import Cluster
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import drawn_switches
 from planner.diagrams.cluster.stores import WITNESSES, is_witness_box
 from planner.diagrams.text import clean_text
+from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.name_ranges import abbreviate_names
+from planner.engine.core.plan import Plan
 
 
 def describe(plan: Plan, cluster: Cluster, options: DrawingOptions) -> str:

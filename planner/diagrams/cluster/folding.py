@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Hashable, Sequence
 
-from planner.core.grouping import by_key
+from planner.engine.core.grouping import by_key
 from planner.engine.schema import Node
 
 Stack = tuple[Node, ...]

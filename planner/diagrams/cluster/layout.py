@@ -9,7 +9,6 @@ import math
 from collections.abc import Sequence
 from itertools import pairwise
 
-from planner.core.paths import first_field
 from planner.diagrams.cluster.labels import BADGE, LABEL, fit
 from planner.diagrams.cluster.model import (
     CLIENT_NETWORK,
@@ -52,6 +51,7 @@ from planner.diagrams.cluster.widths import (
     box_slot,
     least_width,
 )
+from planner.engine.core.paths import first_field
 
 ROW_GAP = 14
 BADGE_HEIGHT = 16  # kept free above the nodes

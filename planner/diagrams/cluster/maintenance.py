@@ -7,7 +7,7 @@ from planner.analysis.failures.effects import DEGRADED, FAILOVER, UNNOTICED
 from planner.analysis.failures.explanations import Reason
 from planner.analysis.placement import place_all
 from planner.analysis.placement.drain import Drain
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 
 def maintenance_state(

@@ -5,12 +5,12 @@ from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple, get_args
 
-from planner.core.formatting import gib, pluralize
-from planner.core.grouping import by_key
-from planner.core.name_ranges import abbreviate_names, natural_sorted
 from planner.diagrams.cluster.model import Server, Vm, VmState
 from planner.diagrams.cluster.packing import ROUNDING, PackedRect, pack
 from planner.diagrams.cluster.shapes import Group, Path, Rect, Shape, short
+from planner.engine.core.formatting import gib, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.name_ranges import abbreviate_names, natural_sorted
 
 GAPS = {4: 3.0, 6: 2.0, 8: 1.5}  # between the tiles, by the number of rows
 ROW_COUNTS = sorted(GAPS)

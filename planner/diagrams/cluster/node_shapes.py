@@ -4,13 +4,13 @@ import math
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from planner.core.formatting import pluralize
 from planner.diagrams.cluster.labels import NAME, SPEC, Block, fit
 from planner.diagrams.cluster.memory_grid import grid_rows, memory_grid
 from planner.diagrams.cluster.model import Server
 from planner.diagrams.cluster.shapes import Group, Rect, Shape, spread
 from planner.diagrams.cluster.symbols import TOUCH_TARGET, badge, light, mark, port_shape
 from planner.diagrams.text import SEPARATOR
+from planner.engine.core.formatting import pluralize
 
 PADDING = 8
 MIN_BAYS, MAX_BAYS = 3, 6  # drive bays on a chassis

@@ -8,9 +8,6 @@ from dataclasses import replace
 
 from planner.analysis.failures import Component
 from planner.analysis.placement.model import vm_instances
-from planner.core.formatting import gib, join_names, pluralize
-from planner.core.kept_hosts import existing_hosts
-from planner.core.plan import Plan
 from planner.diagrams.cluster.drawing import Drawing
 from planner.diagrams.cluster.key import KeyEntry
 from planner.diagrams.cluster.layout import Layout
@@ -18,6 +15,9 @@ from planner.diagrams.cluster.model import Cluster, Server, Site, Vm
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.widths import format_of
 from planner.diagrams.text import clean_text
+from planner.engine.core.formatting import gib, join_names, pluralize
+from planner.engine.core.kept_hosts import existing_hosts
+from planner.engine.core.plan import Plan
 from planner.engine.schema import OldHost, VmSource
 
 ALL_HOSTS = OldHost(name="All hosts")

@@ -4,7 +4,6 @@ import math
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from planner.core.formatting import join_names, pluralize
 from planner.diagrams.cluster.drawing import Drawing
 from planner.diagrams.cluster.key import KeyEntry
 from planner.diagrams.cluster.labels import Block, fit
@@ -16,6 +15,7 @@ from planner.diagrams.cluster.pins import Anchor, pin_shapes
 from planner.diagrams.cluster.shapes import Path, Shape, short
 from planner.diagrams.cluster.widths import NARROW, format_of
 from planner.diagrams.text import Face, clean_text
+from planner.engine.core.formatting import join_names, pluralize
 
 HEADING = Face("d-label", 15, strong=True)
 STATUS = Face("d-note", 13.5)

@@ -5,12 +5,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from statistics import median_high, median_low
 from typing import NamedTuple
 
-from planner.core.grouping import by_key
-from planner.core.paths import names_in, path
 from planner.diagrams.cluster.options import Pin
 from planner.diagrams.cluster.shapes import Group, Shape, Text
 from planner.diagrams.cluster.symbols import TOUCH_TARGET, disc
 from planner.diagrams.text import Face
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import names_in, path
 
 RADIUS, PITCH = 11, 22
 NUMBER = Face("d-number", 13, strong=True)

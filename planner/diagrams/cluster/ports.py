@@ -7,13 +7,13 @@ from planner.analysis.connections.direct_cables import direct_partners, spare_ar
 from planner.analysis.connections.switch_links import SwitchLink, switch_links, uplinks
 from planner.analysis.connections.switch_networks import link_networks
 from planner.analysis.failures import Component, FailureResult
-from planner.core.caching import once_per_plan
-from planner.core.grouping import by_key
-from planner.core.host_ports import physical_port, ports
-from planner.core.paths import path
-from planner.core.plan import Plan
 from planner.diagrams.cluster.model import CLIENT_NETWORK, Cable, Port, Role
 from planner.diagrams.failure_overlay import FailureOverlay
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.host_ports import physical_port, ports
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Hba, Nic, Node, StorageArray, Switch
 
 STORAGE_TRAFFIC = frozenset({"iscsi", "smb", "fibre_channel", "fcoe", "sas"})

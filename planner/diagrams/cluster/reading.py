@@ -7,12 +7,6 @@ from planner.analysis.connections.storage_paths import stack_members
 from planner.analysis.connections.switch_links import uplinks
 from planner.analysis.failures import Component
 from planner.analysis.placement import place_all
-from planner.core.formatting import gbps, ms
-from planner.core.grouping import by_key
-from planner.core.hosted_arrays import hosted_arrays, physical_arrays
-from planner.core.paths import path
-from planner.core.plan import Plan
-from planner.core.rooms import site_noun
 from planner.diagrams.cluster.changes import is_new
 from planner.diagrams.cluster.model import (
     CLIENT_NETWORK,
@@ -29,6 +23,12 @@ from planner.diagrams.cluster.servers import read_servers, site_count, vm_notice
 from planner.diagrams.cluster.stores import StorageReader
 from planner.diagrams.failure_overlay import FailureOverlay
 from planner.diagrams.text import SEPARATOR
+from planner.engine.core.formatting import gbps, ms
+from planner.engine.core.grouping import by_key
+from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import site_noun
 from planner.engine.schema import Node, StorageArray, Switch
 
 

@@ -13,12 +13,6 @@ from planner.analysis.failures import Component, FailureResult
 from planner.analysis.failures.identical_components import OF_NODES
 from planner.analysis.placement import place_all
 from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
-from planner.core.formatting import choice, gib, pluralize
-from planner.core.host_ports import ports
-from planner.core.name_ranges import are_consecutive, name_span
-from planner.core.paths import path
-from planner.core.plan import Plan
-from planner.core.unread_nodes import unread_nodes
 from planner.diagrams.cluster.certification import worst_mark
 from planner.diagrams.cluster.changes import node_change
 from planner.diagrams.cluster.folding import Stack, fold_nodes
@@ -26,6 +20,12 @@ from planner.diagrams.cluster.model import Server, State, Vm, VmState
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import node_ports
 from planner.diagrams.failure_overlay import FailureOverlay
+from planner.engine.core.formatting import choice, gib, pluralize
+from planner.engine.core.host_ports import ports
+from planner.engine.core.name_ranges import are_consecutive, name_span
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
+from planner.engine.core.unread_nodes import unread_nodes
 from planner.engine.schema import Node
 
 STATES: dict[str, State] = {"lost": "failed", "hit": "stopped", "": ""}

@@ -10,14 +10,6 @@ from typing import NamedTuple
 from planner.analysis.failures import Component
 from planner.analysis.failures.components import with_kind
 from planner.analysis.failures.current_faults import already_down
-from planner.core.formatting import pluralize, storage_size, windows_size
-from planner.core.grouping import by_key
-from planner.core.guessed_hardware import guessed_volumes
-from planner.core.hosted_arrays import is_hosted
-from planner.core.paths import path
-from planner.core.plan import Plan
-from planner.core.standby import standby_ports
-from planner.core.unread_nodes import nodes_with_unknown_drives
 from planner.diagrams.cluster.certification import worst_mark
 from planner.diagrams.cluster.changes import is_new
 from planner.diagrams.cluster.model import Controller, Part, State, Store
@@ -25,6 +17,14 @@ from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import array_port
 from planner.diagrams.cluster.servers import STATES, cache_drives, site_count
 from planner.diagrams.failure_overlay import FailureOverlay
+from planner.engine.core.formatting import pluralize, storage_size, windows_size
+from planner.engine.core.grouping import by_key
+from planner.engine.core.guessed_hardware import guessed_volumes
+from planner.engine.core.hosted_arrays import is_hosted
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
+from planner.engine.core.standby import standby_ports
+from planner.engine.core.unread_nodes import nodes_with_unknown_drives
 from planner.engine.schema import StorageArray, Volume
 
 WITNESS_ID = "quorum/witness"

@@ -2,14 +2,14 @@
 
 from collections.abc import Sequence
 
-from planner.core.formatting import pluralize
-from planner.core.kept_hosts import existing_hosts, kept_hosts
-from planner.core.plan import Plan
 from planner.diagrams.cluster.drawing import Drawing
 from planner.diagrams.cluster.old_hosts import host_server, placement_key, vms_by_host
 from planner.diagrams.cluster.options import DrawingOptions, Pin
 from planner.diagrams.cluster.panels import Panel, draw_panels
 from planner.diagrams.cluster.reading import read_cluster
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
+from planner.engine.core.plan import Plan
 
 
 def draw_today_and_afterward(

@@ -8,10 +8,6 @@ from planner.analysis.failures import Component
 from planner.analysis.failures.components import with_kind
 from planner.analysis.failures.impact import Impact
 from planner.analysis.failures.phrases import names_text
-from planner.core.formatting import and_list
-from planner.core.name_ranges import list_items
-from planner.core.plan import Plan
-from planner.core.rooms import site_noun
 from planner.documents.acceptance.conditions import (
     POOL_IS_REPAIRED,
     has_cache_drives,
@@ -30,6 +26,10 @@ from planner.documents.build_steps.plan_terms import (
     uses_storage_replica,
 )
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.core.formatting import and_list
+from planner.engine.core.name_ranges import list_items
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import site_noun
 from planner.engine.schema import Node, StorageArray, Switch
 
 TITLES = {

@@ -3,10 +3,10 @@
 from typing import NamedTuple
 
 from planner.analysis.connections.direct_cables import direct_partners
-from planner.core.host_ports import is_direct
-from planner.core.hosted_arrays import physical_arrays
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.host_ports import is_direct
+from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Network, Node
 
 

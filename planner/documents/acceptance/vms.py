@@ -2,11 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.core.backup import sells_backup, sold_protection
-from planner.core.formatting import and_list
-from planner.core.kept_hosts import kept_hosts
-from planner.core.plan import Plan
-from planner.core.vms import virtual_nics_by_vlan
 from planner.documents.acceptance.conditions import (
     MaintenanceLimit,
     backup_product,
@@ -23,6 +18,11 @@ from planner.documents.build_steps.backup_copies import copy_test, immutability_
 from planner.documents.build_steps.model import run
 from planner.documents.build_steps.name_lists import awaits_nodes, every_node
 from planner.documents.build_steps.plan_terms import BLOCK, cluster_manager, is_rolling_upgrade
+from planner.engine.core.backup import sells_backup, sold_protection
+from planner.engine.core.formatting import and_list
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import virtual_nics_by_vlan
 from planner.rules.queries.backup import backs_up_inside_guests
 
 MAINTENANCE = "Updating or restarting a node"

@@ -3,9 +3,6 @@
 from collections.abc import Iterator, Sequence
 from functools import partial
 
-from planner.core.formatting import and_list
-from planner.core.name_resolution import dns_servers, lacks_dns_servers
-from planner.core.plan import Connection, Plan
 from planner.documents.build_steps.address_commands import (
     address_commands,
     is_moved_by_atc,
@@ -29,6 +26,9 @@ from planner.documents.build_steps.plan_terms import (
 )
 from planner.documents.build_steps.repetition import Variable, per_node
 from planner.documents.content.steps import Instruction
+from planner.engine.core.formatting import and_list
+from planner.engine.core.name_resolution import dns_servers, lacks_dns_servers
+from planner.engine.core.plan import Connection, Plan
 from planner.engine.schema import Nic, Node
 
 SET_ADDRESSES = "Set-IP-addresses.ps1"

@@ -2,14 +2,14 @@
 
 from collections.abc import Iterator
 
-from planner.core.backup import Protection, backup_vm, protection_of, retention_of
-from planner.core.formatting import gib, pluralize
-from planner.core.plan import Plan
-from planner.core.vm_origins import rows_of
 from planner.documents.acceptance.conditions import backup_product
 from planner.documents.acceptance.model import Wording
 from planner.documents.build_steps.model import Step, once
 from planner.documents.content.steps import instructions
+from planner.engine.core.backup import Protection, backup_vm, protection_of, retention_of
+from planner.engine.core.formatting import gib, pluralize
+from planner.engine.core.plan import Plan
+from planner.engine.core.vm_origins import rows_of
 from planner.vm_moves.choices import wanted_methods
 from planner.vm_moves.method_limits import FROM_BACKUP
 

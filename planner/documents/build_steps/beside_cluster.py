@@ -7,15 +7,15 @@ from planner.change_plan import change_plan
 from planner.change_plan.new_cluster.inherited_guesses import inherited_guesses
 from planner.change_plan.shared_space import temporary_volume
 from planner.change_plan.work import BuildCluster
-from planner.core.baseline import renamed_baseline
-from planner.core.caching import copy_cached, once_per_plan
-from planner.core.derived_values import default_vm_path
-from planner.core.name_series import next_name
-from planner.core.ownership import with_ownership
-from planner.core.paths import Names, find_value, map_parts, values_at, with_value
-from planner.core.plan import Plan
-from planner.core.renaming import rename_all_references
 from planner.documents.build_steps.guesses import NETWORK_LABELS, guess
+from planner.engine.core.baseline import renamed_baseline
+from planner.engine.core.caching import copy_cached, once_per_plan
+from planner.engine.core.derived_values import default_vm_path
+from planner.engine.core.name_series import next_name
+from planner.engine.core.ownership import with_ownership
+from planner.engine.core.paths import Names, find_value, map_parts, values_at, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import rename_all_references
 from planner.engine.schema import Hba, Nic, Volume
 
 # The fields whose values two clusters cannot share.

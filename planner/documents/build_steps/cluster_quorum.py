@@ -2,9 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.core.formatting import pluralize
-from planner.core.labels import version_name
-from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.command_line import ON, Code, command, literal, placeholder
 from planner.documents.build_steps.data_file import quorum_data
 from planner.documents.build_steps.data_values import Entry, texts
@@ -21,6 +18,9 @@ from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage import share_commands
 from planner.documents.build_steps.storage_data import disk_data
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.labels import version_name
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema.fields import Version
 
 MIN_VERSIONS: dict[str, Version] = {"cloud": "2016", "usb": "2019"}

@@ -7,10 +7,10 @@ from dataclasses import dataclass, replace
 from enum import Enum
 from unicodedata import east_asian_width
 
-from planner.core.formatting import and_list
 from planner.documents.build_steps.guesses import blank_label, guess
 from planner.documents.build_steps.psd1 import Data, Shown, is_unprintable, write
 from planner.documents.content.steps import Caution, Commands, Instruction
+from planner.engine.core.formatting import and_list
 
 # A name or an IPv4 address, which PowerShell reads as text even without quotes.
 BARE = re.compile(r"[A-Za-z][A-Za-z0-9_.=-]*|\d+(?:\.\d+){3}")

@@ -2,8 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.core.host_ports import is_direct
-from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import argument, block, command
 from planner.documents.build_steps.data_file import features
 from planner.documents.build_steps.model import ONE_NODE, Step, each_node, once, run
@@ -17,6 +15,8 @@ from planner.documents.build_steps.plan_terms import (
     uses_storage_replica,
 )
 from planner.documents.build_steps.repetition import Variable, per_node
+from planner.engine.core.host_ports import is_direct
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 
 COMPARE_NODES = "compare-nodes"

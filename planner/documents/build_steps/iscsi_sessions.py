@@ -6,10 +6,6 @@ from functools import partial
 from itertools import chain
 
 from planner.analysis.connections.storage_paths import storage_ports
-from planner.core.array_types import uses_single_subnet
-from planner.core.formatting import and_list, pluralize
-from planner.core.grouping import by_key, common
-from planner.core.plan import Connection, Plan
 from planner.documents.build_steps.address_commands import address_variable
 from planner.documents.build_steps.command_line import (
     OMIT,
@@ -28,6 +24,10 @@ from planner.documents.build_steps.psd1 import Data
 from planner.documents.build_steps.repetition import Variable, per_item, per_node
 from planner.documents.content.steps import Instruction
 from planner.documents.shared_hardware import shared_ethernet_arrays
+from planner.engine.core.array_types import uses_single_subnet
+from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.grouping import by_key, common
+from planner.engine.core.plan import Connection, Plan
 from planner.engine.schema import Node
 
 # The sessions of each node, in the format of the scripts' data file.

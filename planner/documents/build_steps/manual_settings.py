@@ -2,10 +2,10 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from planner.core.formatting import and_list
-from planner.core.plan import Connection, Plan, at_least
 from planner.documents.build_steps.connections import serves_iscsi_alone
 from planner.documents.build_steps.plan_terms import has_server_core, interface_alias, jumbo_mtu
+from planner.engine.core.formatting import and_list
+from planner.engine.core.plan import Connection, Plan, at_least
 
 
 def in_driver(plan: Plan) -> str:

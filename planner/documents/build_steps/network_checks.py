@@ -2,8 +2,6 @@
 
 from collections.abc import Iterable, Iterator
 
-from planner.core.grouping import by_key
-from planner.core.plan import Connection, Plan
 from planner.documents.build_steps.command_line import literal
 from planner.documents.build_steps.connections import is_direct_iscsi
 from planner.documents.build_steps.model import Step, each_node
@@ -14,6 +12,8 @@ from planner.documents.build_steps.plan_terms import (
     jumbo_mtu,
 )
 from planner.documents.build_steps.repetition import per_node
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Connection, Plan
 from planner.engine.schema import Node
 
 # The size of the IP and ICMP headers of a ping, in bytes.

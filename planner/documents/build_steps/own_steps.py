@@ -4,11 +4,11 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from string import ascii_lowercase
 
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
-from planner.core.typed_lists import list_items
 from planner.documents.build_steps.model import DESK, EVERY_NODE, Step
 from planner.documents.content.steps import Commands, instructions
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
+from planner.engine.core.typed_lists import list_items
 from planner.engine.schema import Node, OwnStep, OwnWork, StepNote
 
 DEFAULT_CHECK = "The step is complete."

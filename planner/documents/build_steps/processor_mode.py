@@ -7,9 +7,9 @@ else, and for older VMs, the mode hides instructions that some guests need to st
 from collections.abc import Iterator
 
 from planner.change_plan.vm_versions import MIN_DYNAMIC_MODE_VERSION, has_dynamic_mode
-from planner.core.guest_os import parse_guest_os
-from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import block
+from planner.engine.core.guest_os import parse_guest_os
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Vm
 
 NEW_GUESTS = "Windows 11, Windows Server 2025, RHEL 9 (or a rebuild), SLES 16 or a later version"

@@ -5,13 +5,13 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from planner.change_plan import change_plan
-from planner.core.formatting import date, pluralize
-from planner.core.paths import with_value
-from planner.core.plan import Plan
 from planner.documents.build_steps import numbered, unnumbered_stages
 from planner.documents.build_steps.model import DESK, BuildStage, Reference, Step, once
 from planner.documents.build_steps.wave_steps import ACCEPTED
 from planner.documents.content.document_info import PublishedWave
+from planner.engine.core.formatting import date, pluralize
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import Plan
 from planner.vm_moves.choices import choices_of
 
 REPEAT = "Repeat the following steps for each wave, starting with the wave in"

@@ -10,14 +10,14 @@ from planner.analysis.recovery import (
     replica_groups,
     unprotected_dependencies,
 )
-from planner.core.applications import applications_of
-from planner.core.formatting import join_names
-from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.model import ARRAY, Step, once, run
 from planner.documents.build_steps.name_lists import vm_list
 from planner.documents.build_steps.replica_steps import prepare_replica, start_replication
 from planner.documents.build_steps.vm_data import has_tpm, vm_names
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.core.applications import applications_of
+from planner.engine.core.formatting import join_names
+from planner.engine.core.plan import Plan, at_least
 
 OTHER_SITE = "the recovery site"
 # The methods that start a copy of the same VM on a Hyper-V host outside the cluster.

@@ -10,9 +10,6 @@ from planner.analysis.recovery import (
     replica_groups,
     replicated_vms,
 )
-from planner.core.applications import applications_of
-from planner.core.formatting import and_list, mbps, pluralize
-from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.command_line import (
     OMIT,
     Code,
@@ -29,6 +26,9 @@ from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage_data import encrypted_csvs
 from planner.documents.build_steps.vm_data import vm_names
 from planner.documents.deal.recovery_host import required_system
+from planner.engine.core.applications import applications_of
+from planner.engine.core.formatting import and_list, mbps, pluralize
+from planner.engine.core.plan import Plan, at_least
 
 PREPARE_STEP = "prepare-replica"
 REPLICATE_STEP = "replicate-vms"

@@ -5,7 +5,6 @@ They use the same data as Create-virtual-switches.ps1, so both build the same co
 
 from collections.abc import Iterator
 
-from planner.core.plan import Plan
 from planner.documents.build_steps.address_commands import (
     frame_size_command,
     remove_temporary_commands,
@@ -24,6 +23,7 @@ from planner.documents.build_steps.plan_terms import (
     vlan_adapters,
 )
 from planner.documents.build_steps.psd1 import Data, omit_empty
+from planner.engine.core.plan import Plan
 from planner.engine.schema import NicTeam, Node
 
 

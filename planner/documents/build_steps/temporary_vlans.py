@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Iterator, Sequence
 
 from planner.change_plan.model import TemporaryVlan
-from planner.core.formatting import and_list
-from planner.core.grouping import by_key
 from planner.documents.build_steps.model import NETWORK_TEAM, Step, once
 from planner.documents.build_steps.switch_ports import trunk_text
+from planner.engine.core.formatting import and_list
+from planner.engine.core.grouping import by_key
 
 
 def networks_by_link(vlans: Iterable[TemporaryVlan]) -> Iterator[tuple[str, str, bool]]:

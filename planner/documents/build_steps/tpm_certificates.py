@@ -2,12 +2,12 @@
 
 from collections.abc import Iterable, Iterator
 
-from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.command_line import block, literal
 from planner.documents.build_steps.model import Step, each_node, run
 from planner.documents.build_steps.name_lists import awaits_nodes
 from planner.documents.build_steps.vm_data import shares_tpm_certificates
 from planner.documents.content.steps import Caution, Commands
+from planner.engine.core.plan import Plan, at_least
 
 STORE_NAME = "Shielded VM Local Certificates"
 SAME_ON_ALL_NODES = f"The {STORE_NAME} store has the same certificates on all nodes."

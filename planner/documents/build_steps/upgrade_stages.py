@@ -11,8 +11,6 @@ from dataclasses import replace
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import Task, change_plan
 from planner.change_plan.work import UpgradeWindows
-from planner.core.labels import version_name
-from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.command_line import Code, literal, placeholder
 from planner.documents.build_steps.features import initiators
 from planner.documents.build_steps.handover import hand_over, prove_cluster
@@ -43,6 +41,8 @@ from planner.documents.build_steps.storage_connections import (
 from planner.documents.build_steps.tpm_certificates import restore_certificates, share_certificates
 from planner.documents.build_steps.upgrade_preparation import prepare_upgrade
 from planner.documents.content.steps import Caution, Commands, Instruction
+from planner.engine.core.labels import version_name
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Node
 
 

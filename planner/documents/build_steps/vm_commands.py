@@ -8,10 +8,6 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
 from planner.change_plan.vm_versions import has_dynamic_mode
-from planner.core.formatting import join_names
-from planner.core.host_ports import vm_switches
-from planner.core.name_ranges import natural_sorted
-from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.command_line import (
     OMIT,
     ON,
@@ -40,6 +36,10 @@ from planner.documents.build_steps.vm_data import (
     vms_by_unusual_setting,
 )
 from planner.documents.content.steps import Commands
+from planner.engine.core.formatting import join_names
+from planner.engine.core.host_ports import vm_switches
+from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema.fields import Version
 
 STOP_ACTIONS = "the automatic stop action and the cluster's offline action"

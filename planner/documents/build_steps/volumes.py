@@ -5,8 +5,6 @@ from functools import partial
 
 from planner.analysis.connections.storage_paths import paths_to
 from planner.analysis.failures.replicas import storage_replica_of
-from planner.core.formatting import and_list, join_names
-from planner.core.plan import Plan, at_least
 from planner.documents.build_steps.command_line import (
     Code,
     Value,
@@ -34,6 +32,8 @@ from planner.documents.build_steps.storage_data import (
     storage_data,
 )
 from planner.documents.content.steps import Caution, Commands
+from planner.engine.core.formatting import and_list, join_names
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Volume
 
 POOL_NAME = Code("S2D*")

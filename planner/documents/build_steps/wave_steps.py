@@ -8,10 +8,6 @@ from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.kept_hosts.sides import Sides
 from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.core.appliance_names import BACKUP
-from planner.core.formatting import date, hours, pluralize, storage_size
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
 from planner.documents.build_steps.conversion.tools import may_run_from_backup
 from planner.documents.build_steps.migration_tasks import task_facts
 from planner.documents.build_steps.model import DESK, Reference, Step, once
@@ -20,6 +16,10 @@ from planner.documents.build_steps.plan_terms import volume_folder
 from planner.documents.build_steps.temporary_controller import keep_domain_controller
 from planner.documents.build_steps.waves import records
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.core.appliance_names import BACKUP
+from planner.engine.core.formatting import date, hours, pluralize, storage_size
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.vm_moves.choices import choices_of
 from planner.vm_moves.methods import METHODS
 

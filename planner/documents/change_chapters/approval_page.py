@@ -8,7 +8,6 @@ from planner.change_plan.model import task_numbers
 from planner.change_plan.remaining_findings import after_work
 from planner.change_plan.upgrade_summary import method_statement
 from planner.change_plan.waits import wait_statements
-from planner.core.plan import Plan
 from planner.documents.change_chapters.phrases import describe_change
 from planner.documents.chapters.configuration import rows_table
 from planner.documents.chapters.confirmation_tables import CHECKS, confirmations
@@ -35,6 +34,7 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.content.drawn import fitted_drawings
 from planner.documents.content.one_page import height_mm, page_height_mm
 from planner.documents.open_questions import open_questions
+from planner.engine.core.plan import Plan
 from planner.rules import Report
 
 UNTESTED = "The commands have not been run on Windows. Try them in a lab first."

@@ -10,9 +10,9 @@ from planner.change_plan.work import (
     UpgradeWindows,
     VisitNode,
 )
-from planner.core.formatting import and_list, gib
-from planner.core.labels import version_name
 from planner.documents.chapters.resilience import capitalize, in_words
+from planner.engine.core.formatting import and_list, gib
+from planner.engine.core.labels import version_name
 
 MAX_SUBJECTS = 3  # as many as fit on the subtitle's line
 NEW_DEVICES: dict[Kind, tuple[str, str]] = {

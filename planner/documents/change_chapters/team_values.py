@@ -14,19 +14,19 @@ from planner.analysis.connections.port_speeds import port_speed
 from planner.analysis.connections.storage_paths import array_cables
 from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.analysis.connections.switch_networks import link_networks, uplink_networks
-from planner.core.assumptions import is_assumed
-from planner.core.derived_values import default_iqn
-from planner.core.formatting import NARROW, WRITE_IN, and_list, gbps, gib, pluralize
-from planner.core.grouping import by_key
-from planner.core.host_ports import ports
-from planner.core.name_ranges import natural_sorted
-from planner.core.plan import Plan
-from planner.core.traffic_classes import roce_nics, traffic_classes
 from planner.documents.build_steps.plan_terms import BLOCK, jumbo_mtu
 from planner.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
 from planner.documents.chapters.configuration import switch_port_text
 from planner.documents.confirmed_values import confirmed_cluster_name
 from planner.documents.content.blocks import BLANK
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.derived_values import default_iqn
+from planner.engine.core.formatting import NARROW, WRITE_IN, and_list, gbps, gib, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.host_ports import ports
+from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.plan import Plan
+from planner.engine.core.traffic_classes import roce_nics, traffic_classes
 from planner.engine.schema import Network, Node, Switch, Volume
 
 

@@ -8,15 +8,15 @@ from typing import Any
 
 from planner.analysis.unnamed_vms import is_unnamed
 from planner.change_plan import change_plan
-from planner.core.assumptions import is_assumed
-from planner.core.baseline import devices
-from planner.core.caching import once_per_plan
-from planner.core.paths import Names, find_item, find_value, map_parts, with_value
-from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import Value, compared, placeholder
 from planner.documents.build_steps.guesses import NETWORK_LABELS, Guess, derived, guess
 from planner.documents.build_steps.vm_data import vm_names
 from planner.documents.change_steps.domain_controllers import with_new_dns_servers
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.baseline import devices
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.paths import Names, find_item, find_value, map_parts, with_value
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Network, Vm
 
 # The label of each field's blank. The numbers stand for the names in the value's path.

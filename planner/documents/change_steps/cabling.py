@@ -6,13 +6,6 @@ from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
 from planner.analysis.connections.fibre_channel_zones import build_fabric_zones
 from planner.analysis.connections.storage_paths import array_cables
 from planner.analysis.network_atc import uses_network_atc
-from planner.core.assumptions import assumed_fields
-from planner.core.formatting import and_list
-from planner.core.grouping import by_key
-from planner.core.host_ports import ports
-from planner.core.name_ranges import natural_sorted
-from planner.core.paths import part_at
-from planner.core.plan import Plan
 from planner.documents.build_steps.model import NETWORK_TEAM, Step, once
 from planner.documents.build_steps.plan_terms import jumbo_mtu
 from planner.documents.build_steps.switch_ports import (
@@ -25,6 +18,13 @@ from planner.documents.change_steps.node_links import (
 )
 from planner.documents.change_steps.transition import Transition, only_node
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.core.assumptions import assumed_fields
+from planner.engine.core.formatting import and_list
+from planner.engine.core.grouping import by_key
+from planner.engine.core.host_ports import ports
+from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.paths import part_at
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Nic, Node, StorageArray
 
 UNPLUGGED = "Unplugged"

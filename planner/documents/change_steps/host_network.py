@@ -9,10 +9,6 @@ from typing import NamedTuple
 from planner.analysis.network_atc import uses_network_atc
 from planner.analysis.network_layout.networks import TOTAL_WEIGHT
 from planner.change_plan.work import VisitNode
-from planner.core.formatting import and_list
-from planner.core.host_ports import uses_weights
-from planner.core.paths import find_item
-from planner.core.plan import Connection, Plan, at_least
 from planner.documents.build_steps.address_commands import address_commands, frame_size_command
 from planner.documents.build_steps.cluster import network_role_commands
 from planner.documents.build_steps.command_line import NO_PROMPT, ON, Value, block, command
@@ -46,6 +42,10 @@ from planner.documents.change_steps.node_links import (
 )
 from planner.documents.change_steps.transition import Transition, on, when_drained
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.core.formatting import and_list
+from planner.engine.core.host_ports import uses_weights
+from planner.engine.core.paths import find_item
+from planner.engine.core.plan import Connection, Plan, at_least
 from planner.engine.schema import NicTeam, Node, VirtualSwitch
 
 

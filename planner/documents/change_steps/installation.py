@@ -4,13 +4,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.analysis.network_atc import uses_network_atc
-from planner.core.assumptions import is_assumed
-from planner.core.derived_values import default_iqn
-from planner.core.host_ports import uses_weights
-from planner.core.labels import version_name
-from planner.core.paths import with_value
-from planner.core.plan import Plan
-from planner.core.traffic_classes import has_roce
 from planner.documents.build_steps.features import initiators
 from planner.documents.build_steps.guesses import Guess
 from planner.documents.build_steps.hosts import setup_sees_luns
@@ -50,6 +43,13 @@ from planner.documents.change_steps.transition import (
     placed,
 )
 from planner.documents.content.steps import Caution, Instruction, instructions
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.derived_values import default_iqn
+from planner.engine.core.host_ports import uses_weights
+from planner.engine.core.labels import version_name
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.traffic_classes import has_roce
 from planner.engine.schema import Node
 
 TITLES = {"rename-computers": "Rename the computer"}

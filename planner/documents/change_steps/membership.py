@@ -13,9 +13,6 @@ from planner.change_plan.work import (
     UpdateVmVersions,
     UpgradeWindows,
 )
-from planner.core.formatting import and_list
-from planner.core.plan import Plan, at_least
-from planner.core.vms import MIN_VM_VERSION
 from planner.documents.build_steps.address_steps import host_address_steps
 from planner.documents.build_steps.handover import TRIAL_PERIOD, finish_upgrade
 from planner.documents.build_steps.hyper_v_settings import host_settings
@@ -47,6 +44,9 @@ from planner.documents.change_steps.transition import ALL_VMS, RACK, Transition,
 from planner.documents.change_steps.validation import ONLINE_TESTS, REPORT, spare_disk_test
 from planner.documents.change_steps.volumes import wait_for_pool
 from planner.documents.content.steps import Caution
+from planner.engine.core.formatting import and_list
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.vms import MIN_VM_VERSION
 from planner.engine.schema.fields import Version
 
 MATCH_HOSTS = (

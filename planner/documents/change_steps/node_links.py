@@ -1,9 +1,9 @@
 """Direct cables between nodes, which have a link only once both nodes have been changed."""
 
-from planner.core.formatting import and_list
-from planner.core.host_ports import is_direct
-from planner.core.plan import Connection, Plan
 from planner.documents.change_steps.transition import Transition
+from planner.engine.core.formatting import and_list
+from planner.engine.core.host_ports import is_direct
+from planner.engine.core.plan import Connection, Plan
 
 
 def is_node_link(plan: Plan, connection: Connection) -> bool:

@@ -4,8 +4,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.change_plan.work import VisitNode
-from planner.core.plan import Plan
-from planner.core.traffic_classes import roce_nics
 from planner.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.documents.build_steps.command_line import command
 from planner.documents.build_steps.model import Step, run
@@ -39,6 +37,8 @@ from planner.documents.change_steps.storage_paths import (
 )
 from planner.documents.change_steps.transition import Transition, on, only_node
 from planner.documents.content.steps import Instruction, instructions
+from planner.engine.core.plan import Plan
+from planner.engine.core.traffic_classes import roce_nics
 
 
 def visit_node(change: Transition, visit: VisitNode) -> Iterator[Step]:

@@ -2,14 +2,14 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.core.added_parts import count_gpus
-from planner.core.formatting import TIMES, and_list, gib
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
 from planner.documents.build_steps.address_steps import new_nic_commands
 from planner.documents.build_steps.model import Step, once, run
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.change_steps.transition import RACK, Transition, on
+from planner.engine.core.added_parts import count_gpus
+from planner.engine.core.formatting import TIMES, and_list, gib
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba, Nic, Node
 
 

@@ -9,7 +9,6 @@ from planner.analysis.recovery import replicated_vms
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.repairs import prepared_cluster
 from planner.change_plan.replication import AddReplicaBroker, SetUpReplica
-from planner.core.plan import Plan
 from planner.documents.build_steps import recovery
 from planner.documents.build_steps.guesses import blank_label
 from planner.documents.build_steps.model import DESK, Step, once, run
@@ -25,6 +24,7 @@ from planner.documents.change_steps.settings import MANUAL_CHANGE, settings_tabl
 from planner.documents.change_steps.transition import ALL_VMS, Transition, on, placed
 from planner.documents.change_steps.vm_names import mark_guessed_names
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.core.plan import Plan
 
 LIST_HEALTH = f"{ALL_VMS} | Format-Table Name, ReplicationState, ReplicationHealth"
 MATCH_NODES = (

@@ -4,8 +4,6 @@ from collections.abc import Iterator
 
 from planner.analysis.spare_lun import unused_lun
 from planner.change_plan.work import FullValidation, Validate
-from planner.core.formatting import and_list
-from planner.core.plan import Plan
 from planner.documents.build_steps.cluster import validation_commands
 from planner.documents.build_steps.command_line import command, placeholder
 from planner.documents.build_steps.guesses import Guess, derived
@@ -17,6 +15,8 @@ from planner.documents.change_steps.load_balancing import RESTORE, pausing_task
 from planner.documents.change_steps.transition import ALL_VMS, Transition, on
 from planner.documents.change_steps.volumes import REQUIRE_UNUSED_DISK, TEST_DISK
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.core.formatting import and_list
+from planner.engine.core.plan import Plan
 
 ONLINE_TESTS = "Run the tests that leave the disks online."
 REPORT = "No test fails, every warning is explained, and the report is saved outside the cluster."

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 
 from planner.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
 from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import Code, block
 from planner.documents.build_steps.model import Step, once, run
 from planner.documents.build_steps.plan_terms import disk_name
@@ -21,6 +20,7 @@ from planner.documents.change_steps.volumes import (
     list_vm_paths,
 )
 from planner.documents.content.steps import Caution
+from planner.engine.core.plan import Plan
 
 READ_VOLUMES = f"$volumes = Import-Clixml -LiteralPath {VOLUME_FILE}"
 FIND_DISK = "$disk = Get-Disk | Where-Object { $_.UniqueId -eq $volume.UniqueId }"

@@ -4,12 +4,6 @@ from dataclasses import replace
 
 from planner import plan_json
 from planner.as_built import NOT_VISIBLE, AsBuilt, Deviation, summary
-from planner.core.assumptions import is_assumed
-from planner.core.formatting import LEVEL_WORDS, and_list, day
-from planner.core.grouping import by_key
-from planner.core.guessed_hardware import SIZES, guessed_topics, has_guessed_layout
-from planner.core.plan import Plan
-from planner.core.unread_nodes import unread_nodes
 from planner.documents.confirmed_values import has_assumed_values, remaining_assumptions
 from planner.documents.content.blocks import (
     Block,
@@ -23,6 +17,12 @@ from planner.documents.content.blocks import (
 )
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.content.groups import make_grouped_table
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.formatting import LEVEL_WORDS, and_list, day
+from planner.engine.core.grouping import by_key
+from planner.engine.core.guessed_hardware import SIZES, guessed_topics, has_guessed_layout
+from planner.engine.core.plan import Plan
+from planner.engine.core.unread_nodes import unread_nodes
 from planner.importers.cluster_report.hardware import HardwareItem
 
 NOT_COMPARED = "This version of the plan was not compared with the running cluster."

@@ -3,12 +3,12 @@
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field, replace
 
-from planner.core.formatting import day
-from planner.core.plan import Plan
 from planner.documents.build_progress import TaskIndex, all_tasks
 from planner.documents.content.blocks import Block, Column, Text
 from planner.documents.content.document_info import Attempt, DocumentInfo
 from planner.documents.content.groups import make_grouped_table
+from planner.engine.core.formatting import day
+from planner.engine.core.plan import Plan
 
 RESULTS = {
     "done": "Done",

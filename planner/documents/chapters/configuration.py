@@ -6,16 +6,16 @@ from math import ceil
 from operator import itemgetter
 from typing import Any
 
-from planner.core.caching import once_per_plan
-from planner.core.formatting import and_list, gib, whole_gib
-from planner.core.grouping import by_key
-from planner.core.name_ranges import list_items
-from planner.core.plan import Plan
 from planner.diagrams.wiring import network_family
 from planner.documents.build_steps.data_file import plan_data
 from planner.documents.content.blocks import Column, Heading, Kind, Table, make_cell
 from planner.documents.content.groups import make_grouped_table
 from planner.documents.content.lean import fit_columns, lean
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.formatting import and_list, gib, whole_gib
+from planner.engine.core.grouping import by_key
+from planner.engine.core.name_ranges import list_items
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Network, Node
 
 Values = Mapping[str, Any]

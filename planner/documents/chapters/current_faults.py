@@ -1,8 +1,8 @@
 """The table of what is broken in a running cluster, and its numbers in the drawing."""
 
-from planner.core.formatting import pluralize
 from planner.diagrams.cluster.options import Pin
 from planner.documents.content.blocks import Heading, Table, TableCell
+from planner.engine.core.formatting import pluralize
 from planner.rules import Report
 from planner.rules.checks.operations.health import HEALTH_RULES
 from planner.rules.problems import Problem, as_problems

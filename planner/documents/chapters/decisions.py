@@ -14,14 +14,6 @@ from planner.analysis.placement.tolerance import placement_tolerance
 from planner.analysis.preferred_site import TIE, preferred_site
 from planner.analysis.quorum.votes import vote_table
 from planner.analysis.resiliency import RACK_LEVEL
-from planner.core.assumptions import is_assumed
-from planner.core.formatting import and_list, choice, date, gib, pluralize, whole_gib
-from planner.core.grouping import by_key
-from planner.core.hosted_arrays import hosted_arrays, physical_arrays
-from planner.core.labels import system_name, version_name
-from planner.core.lifecycle import SUPPORT, SupportDates, versions_after
-from planner.core.plan import Plan, at_least
-from planner.core.rooms import site_noun
 from planner.documents.build_steps.plan_terms import uses_storage_replica
 from planner.documents.chapters.license_count import describe_license_count
 from planner.documents.chapters.network_decisions import Decision, network_decisions
@@ -37,6 +29,14 @@ from planner.documents.chapters.resilience import (
     worst_impact,
 )
 from planner.documents.content.blocks import DASH, Block, Column, table
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.formatting import and_list, choice, date, gib, pluralize, whole_gib
+from planner.engine.core.grouping import by_key
+from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.labels import system_name, version_name
+from planner.engine.core.lifecycle import SUPPORT, SupportDates, versions_after
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.rooms import site_noun
 from planner.engine.schema import Node
 
 RESILIENCY_REASONS = {

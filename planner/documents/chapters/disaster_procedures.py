@@ -6,11 +6,6 @@ from planner.analysis.failures import Component, simulate_failure
 from planner.analysis.failures.components import with_kind
 from planner.analysis.failures.effects import OUTAGE, UNKNOWN
 from planner.analysis.recovery import recovery_groups
-from planner.core.formatting import and_list
-from planner.core.grouping import by_key
-from planner.core.hosted_arrays import physical_arrays
-from planner.core.plan import Plan
-from planner.core.rooms import site_noun
 from planner.documents.acceptance.conditions import (
     has_pool,
     other_nodes,
@@ -26,6 +21,11 @@ from planner.documents.build_steps.plan_terms import (
 from planner.documents.chapters.duty import Duty
 from planner.documents.chapters.resilience import manual_start_sentence
 from planner.documents.content.steps import Caution
+from planner.engine.core.formatting import and_list
+from planner.engine.core.grouping import by_key
+from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import site_noun
 
 
 def quorum_loss(plan: Plan) -> Duty:

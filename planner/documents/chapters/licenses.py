@@ -14,12 +14,12 @@ from planner.analysis.capacity.licenses import (
     licenses,
     survivors_of_site_losses,
 )
-from planner.core.formatting import format_rounded, number, pluralize
-from planner.core.labels import version_name
-from planner.core.name_ranges import group_by_key
-from planner.core.plan import Plan, at_least
-from planner.core.rooms import site_noun
 from planner.documents.content.blocks import Column, Table, table
+from planner.engine.core.formatting import format_rounded, number, pluralize
+from planner.engine.core.labels import version_name
+from planner.engine.core.name_ranges import group_by_key
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.rooms import site_noun
 
 MAX_LISTED_NODES = 3  # with more nodes, identical ones share a row
 MAX_DOWN = 2

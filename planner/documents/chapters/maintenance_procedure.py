@@ -6,11 +6,6 @@ from functools import partial
 
 from planner.analysis.failures import Component, simulate_failure
 from planner.analysis.failures.effects import OUTAGE
-from planner.core.caching import once_per_plan
-from planner.core.formatting import and_list
-from planner.core.hosted_arrays import hosted_arrays
-from planner.core.plan import Plan
-from planner.core.unread_nodes import unread_nodes
 from planner.documents.acceptance.conditions import (
     MaintenanceLimit,
     has_pool,
@@ -30,6 +25,11 @@ from planner.documents.build_steps.storage_maintenance import (
 )
 from planner.documents.chapters.duty import Duty
 from planner.documents.content.steps import Caution
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.formatting import and_list
+from planner.engine.core.hosted_arrays import hosted_arrays
+from planner.engine.core.plan import Plan
+from planner.engine.core.unread_nodes import unread_nodes
 from planner.engine.schema import Witness
 
 NO_WITNESS = (

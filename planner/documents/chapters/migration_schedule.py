@@ -9,8 +9,6 @@ from planner.change_plan.build_obstacle import build_obstacle
 from planner.change_plan.domain_outages import domain_condition
 from planner.change_plan.waits import wait_statements
 from planner.change_plan.work import Own
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.name_lists import all_names
@@ -23,6 +21,8 @@ from planner.documents.chapters.resilience import capitalize
 from planner.documents.chapters.task_table import deadline_notices, task_table
 from planner.documents.content.blocks import Block, Callout, Strong, Table, Text
 from planner.documents.content.document_info import DocumentInfo
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.vm_moves.choices import choices_of
 
 

@@ -5,10 +5,6 @@ from typing import NamedTuple
 
 from planner.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNNOTICED
 from planner.analysis.network_atc import has_rdma, typical_node, uses_network_atc
-from planner.core.formatting import and_list, gbps
-from planner.core.grouping import by_key
-from planner.core.host_ports import is_direct, vm_switches
-from planner.core.plan import Plan
 from planner.documents.build_steps.plan_terms import uses_storage_replica
 from planner.documents.chapters.resilience import (
     capitalize,
@@ -16,6 +12,10 @@ from planner.documents.chapters.resilience import (
     single_failures,
     worst_impact,
 )
+from planner.engine.core.formatting import and_list, gbps
+from planner.engine.core.grouping import by_key
+from planner.engine.core.host_ports import is_direct, vm_switches
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Nic, NicTeam, Node
 
 TRAFFIC = {

@@ -2,12 +2,12 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 
-from planner.core.health import fault_heading, faults_preventing_drain
-from planner.core.plan import Plan
 from planner.documents.acceptance.conditions import maintenance_limit
 from planner.documents.acceptance.vms import MAINTENANCE
 from planner.documents.chapters.procedures import SHUTDOWN
 from planner.documents.content.steps import Caution
+from planner.engine.core.health import fault_heading, faults_preventing_drain
+from planner.engine.core.plan import Plan
 from planner.rules import Finding
 
 COLD_START = "directory.cold-start-without-domain-controller"

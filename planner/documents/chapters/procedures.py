@@ -4,12 +4,6 @@ from collections.abc import Iterator
 
 from planner.analysis.failures.room_conditions import spans_sites
 from planner.analysis.resiliency import resiliency_to_build
-from planner.core.formatting import and_list
-from planner.core.host_ports import is_direct
-from planner.core.hosted_arrays import hosted_arrays, physical_arrays
-from planner.core.plan import VERSIONS, Plan
-from planner.core.rooms import site_noun
-from planner.core.vms import disks_by_format
 from planner.documents.acceptance.conditions import (
     declines_backup,
     has_cache_drives,
@@ -34,6 +28,12 @@ from planner.documents.chapters.disaster_procedures import disasters, quorum_los
 from planner.documents.chapters.duty import Duty
 from planner.documents.chapters.maintenance_procedure import IMPORT, maintenance
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.core.formatting import and_list
+from planner.engine.core.host_ports import is_direct
+from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.rooms import site_noun
+from planner.engine.core.vms import disks_by_format
 from planner.rules.queries.backup import backs_up_inside_guests
 
 SHUTDOWN = "Shutting down the cluster"

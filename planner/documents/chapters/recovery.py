@@ -13,12 +13,12 @@ from planner.analysis.recovery import (
     unprotected_dependencies,
     vms_without_group,
 )
-from planner.core.formatting import and_list, join_names, mbps, number, pluralize, whole_gib
-from planner.core.grouping import by_key
-from planner.core.labels import choices, lower_first
-from planner.core.plan import Plan
-from planner.core.rooms import node_sites
 from planner.documents.content.blocks import Column, Table, table
+from planner.engine.core.formatting import and_list, join_names, mbps, number, pluralize, whole_gib
+from planner.engine.core.grouping import by_key
+from planner.engine.core.labels import choices, lower_first
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import node_sites
 
 NOT_SET = "Not set"
 NOT_COPIED = "Not estimated"  # the application replicates its own data

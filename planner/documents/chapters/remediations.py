@@ -3,12 +3,6 @@
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from planner.core.formatting import LEVEL_WORDS
-from planner.core.grouping import by_key
-from planner.core.name_ranges import natural_sorted
-from planner.core.paths import first_field, is_within, names_in, path
-from planner.core.plan import Plan
-from planner.core.subject_labels import subject_label
 from planner.documents.chapters import findings
 from planner.documents.chapters.as_built import unread_warning
 from planner.documents.chapters.resilience import capitalize
@@ -18,6 +12,12 @@ from planner.documents.content.blocks import Block, Column, Table, Text, table
 from planner.documents.content.groups import make_grouped_table
 from planner.documents.open_questions.missing_text import PART_DEPTH
 from planner.documents.prerequisites.model import names_in_sentence
+from planner.engine.core.formatting import LEVEL_WORDS
+from planner.engine.core.grouping import by_key
+from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.paths import first_field, is_within, names_in, path
+from planner.engine.core.plan import Plan
+from planner.engine.core.subject_labels import subject_label
 from planner.rules import Finding, Report
 from planner.rules.problems import Problem, as_problems
 

@@ -6,10 +6,10 @@ from planner.analysis.capacity.nodes_down import loses_pool_volumes
 from planner.analysis.failures import Component, FailureRow, failure_matrix, simulate_failure
 from planner.analysis.failures.effects import DEGRADED, OUTAGE, RANKS, UNKNOWN, UNNOTICED
 from planner.analysis.placement.tolerance import Tolerance, placement_tolerance
-from planner.core.caching import once_per_plan
-from planner.core.formatting import growth_text, percent, pluralize
-from planner.core.plan import Plan
-from planner.core.vms import manually_started_vms
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.formatting import growth_text, percent, pluralize
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import manually_started_vms
 
 MAX_YEARS = 20
 NUMBERS = ("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine")

@@ -6,10 +6,10 @@ from planner.analysis.failures import FailureResult, simulate_failure
 from planner.analysis.failures.components import Component
 from planner.analysis.failures.effects import FAILOVER, RANKS, Outage
 from planner.analysis.failures.room_conditions import route_conditions, survival_conditions
-from planner.core.caching import once_per_plan
-from planner.core.guessed_hardware import guessed_hardware
-from planner.core.plan import Plan
-from planner.core.rooms import room_routes, rooms_of
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.guessed_hardware import guessed_hardware
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import room_routes, rooms_of
 
 OUTAGES = {
     Outage.NO_QUORUM: "the cluster loses quorum, and all VMs stop",

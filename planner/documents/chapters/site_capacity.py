@@ -9,9 +9,9 @@ from planner.analysis.placement.site_loss import (
     site_losses,
     worst_site_loss,
 )
-from planner.core.formatting import gib, number, pluralize
-from planner.core.plan import Plan
 from planner.documents.content.blocks import Column, Table, table
+from planner.engine.core.formatting import gib, number, pluralize
+from planner.engine.core.plan import Plan
 
 
 class Row(NamedTuple):

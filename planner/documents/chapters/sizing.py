@@ -23,12 +23,6 @@ from planner.analysis.failures.effects import OUTAGE
 from planner.analysis.failures.explanations import LIMITS
 from planner.analysis.placement import place_after_failure
 from planner.analysis.placement.site_loss import SiteLoss, site_losses
-from planner.core.formatting import gib, number, pluralize
-from planner.core.grouping import by_key
-from planner.core.name_ranges import abbreviate_names
-from planner.core.plan import Plan
-from planner.core.rooms import site_noun
-from planner.core.unread_nodes import unread_nodes
 from planner.documents.chapters.resilience import (
     capitalize,
     describe_growth,
@@ -39,6 +33,12 @@ from planner.documents.chapters.resilience import (
 )
 from planner.documents.chapters.storage_sizing import storage_sizing
 from planner.documents.content.blocks import DASH, Block, Column, Table, Text, table
+from planner.engine.core.formatting import gib, number, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.name_ranges import abbreviate_names
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import site_noun
+from planner.engine.core.unread_nodes import unread_nodes
 from planner.engine.schema import Vm
 
 MAX_NAMES = 4

@@ -25,13 +25,13 @@ from planner.analysis.capacity.storage_pool import PoolSpace, pool_space
 from planner.analysis.capacity.volume_space import VolumeSpace, unplaced_spaces, volume_spaces
 from planner.analysis.failures.phrases import names_text
 from planner.analysis.resiliency import RESILIENCY_WORDS
-from planner.core.formatting import TIMES, gib_to_tb, number, percent, whole_gib
-from planner.core.grouping import by_key
-from planner.core.name_ranges import abbreviate_names
-from planner.core.plan import Plan, at_least
-from planner.core.unread_nodes import unread_nodes
 from planner.documents.build_steps.beside_cluster import space_shortfalls
 from planner.documents.content.blocks import Block, Column, Table, Text, table
+from planner.engine.core.formatting import TIMES, gib_to_tb, number, percent, whole_gib
+from planner.engine.core.grouping import by_key
+from planner.engine.core.name_ranges import abbreviate_names
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.unread_nodes import unread_nodes
 
 MAX_NAMES = 4
 MAX_VOLUME_ROWS = 24

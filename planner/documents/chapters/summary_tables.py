@@ -4,14 +4,14 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.analysis.failures.effects import OUTAGE
-from planner.core.formatting import LEVEL_WORDS, and_list, pluralize
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
 from planner.documents.chapters.resilience import capitalize, in_words
 from planner.documents.chapters.summary_failures import kinds_causing, name_kinds
 from planner.documents.chapters.verdict_reason import NOT_CERTIFIED, describe_uncertified
 from planner.documents.content.blocks import Heading, Strong, Table, TableCell, Text
 from planner.documents.content.one_page import height_mm
+from planner.engine.core.formatting import LEVEL_WORDS, and_list, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.offers.purchases import Purchase, purchases, with_cables_combined
 from planner.recommendation import Recommendation, RecommendedChange
 from planner.recommendation.goals import is_order

@@ -6,13 +6,6 @@ from planner.analysis.capacity.memory import memory_with_nodes_down
 from planner.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNKNOWN, UNNOTICED
 from planner.analysis.placement.site_loss import site_losses
 from planner.change_plan import change_plan
-from planner.core.formatting import gib
-from planner.core.guessed_hardware import guessed_hardware
-from planner.core.health import faults_preventing_drain, repair_advice, was_found_healthy
-from planner.core.kept_hosts import kept_hosts
-from planner.core.open_cabling import switch_questions
-from planner.core.plan import Plan
-from planner.core.unread_nodes import unread_nodes
 from planner.documents.chapters.approval import erasure_warning
 from planner.documents.chapters.cover import NOT_CHOSEN, cover, describe_questions
 from planner.documents.chapters.resilience import (
@@ -26,6 +19,13 @@ from planner.documents.chapters.summary_failures import kinds_causing, name_kind
 from planner.documents.chapters.verdict_reason import describe_ended_support, support_conditions
 from planner.documents.content.blocks import Callout, Line, Strong
 from planner.documents.content.document_info import DocumentInfo
+from planner.engine.core.formatting import gib
+from planner.engine.core.guessed_hardware import guessed_hardware
+from planner.engine.core.health import faults_preventing_drain, repair_advice, was_found_healthy
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.open_cabling import switch_questions
+from planner.engine.core.plan import Plan
+from planner.engine.core.unread_nodes import unread_nodes
 from planner.recommendation import Recommendation
 from planner.rules import Level, Report
 

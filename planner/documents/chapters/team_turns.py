@@ -2,15 +2,15 @@
 
 from collections.abc import Callable, Iterator, Sequence
 
-from planner.core.kept_hosts import keeps_name, kept_hosts
-from planner.core.name_ranges import natural_sorted
-from planner.core.plan import Plan
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.plan_terms import BLOCK, needs_zones
 from planner.documents.chapters.configuration import rows_table
 from planner.documents.content.blocks import Block, Bullets, Callout, Text
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.host_turns import HostTurn, host_turns
+from planner.engine.core.kept_hosts import keeps_name, kept_hosts
+from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.plan import Plan
 from planner.vm_moves.choices import source_platform
 
 PROHIBITIONS = {

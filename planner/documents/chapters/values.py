@@ -3,10 +3,6 @@
 from collections.abc import Collection, Iterable, Iterator
 
 from planner.analysis.connections.management_ports import management_ports
-from planner.core.formatting import and_list
-from planner.core.hosted_arrays import physical_arrays
-from planner.core.name_resolution import dns_servers
-from planner.core.plan import Plan
 from planner.documents.build_steps.plan_terms import hbas_for, is_rolling_upgrade
 from planner.documents.build_steps.storage_data import luns_by_id
 from planner.documents.chapters import storage
@@ -21,6 +17,10 @@ from planner.documents.chapters.configuration import (
 from planner.documents.chapters.nodes import address_tables
 from planner.documents.chapters.settings import credential_guard
 from planner.documents.content.blocks import BLANK, Block, Table
+from planner.engine.core.formatting import and_list
+from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.name_resolution import dns_servers
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 
 WWPNS_PER_TABLE = 3

@@ -6,12 +6,12 @@ Each line has either a ``piece``, under which the proposal prices it, or a kind 
 
 from dataclasses import replace
 
-from planner.core.caching import once_per_plan
-from planner.core.plan import Plan
 from planner.documents.content.sold import Sold
 from planner.documents.deal.interim_licenses import interim_lines
 from planner.documents.deal.recovery_host import recovery_lines
 from planner.documents.deal.software import software_lines
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.plan import Plan
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.materials import OWNED, Material, in_group_order
 

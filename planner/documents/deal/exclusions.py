@@ -4,12 +4,12 @@ import re
 
 from planner.analysis.capacity.licenses import CORES_IN_A_PACK
 from planner.change_plan import change_plan
-from planner.core.backup import sells_backup, sold_protection
-from planner.core.guest_os import is_desktop, parse_guest_os
-from planner.core.plan import Plan
-from planner.core.vms import vms_by_guest
 from planner.documents.deal.interim_licenses import interim_packs
 from planner.documents.deal.software import software_lines
+from planner.engine.core.backup import sells_backup, sold_protection
+from planner.engine.core.guest_os import is_desktop, parse_guest_os
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import vms_by_guest
 from planner.offers.bill_of_materials import (
     adds_domain_controller,
     bill_of_materials,

@@ -3,9 +3,9 @@
 from collections.abc import Callable
 from typing import NamedTuple
 
-from planner.core.plan import Plan
 from planner.documents.deal import exclusions, interim_licenses
 from planner.documents.deal.recovery_host import RECOVERY_HOST
+from planner.engine.core.plan import Plan
 from planner.offers.backup_materials import BACKUP_SERVER, SECOND_BACKUP_SERVER
 from planner.offers.clauses import Clause
 from planner.offers.licenses import SMALL_PACK

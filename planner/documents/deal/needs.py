@@ -4,14 +4,14 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 
 from planner.change_plan import change_plan
-from planner.core.backup import without_backup_vm
-from planner.core.caching import once_per_plan
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
-from planner.core.vm_origins import new_vm_count
 from planner.documents.deal import deal, exclusions
 from planner.documents.deal.covers import kinds_of, listed_kind
 from planner.documents.deal.kinds import PARTS, PURCHASES
+from planner.engine.core.backup import without_backup_vm
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
+from planner.engine.core.vm_origins import new_vm_count
 from planner.offers.clusters import clusters_of
 from planner.offers.materials import OWNED, Material
 from planner.offers.schema import Offer, SidePurchase

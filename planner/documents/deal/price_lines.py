@@ -3,8 +3,6 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
 from planner.documents.deal.kinds import LICENSES, PURCHASES
 from planner.documents.deal.needs import needed_purchases, unpriced_purchases
 from planner.documents.deal.products import (
@@ -13,6 +11,8 @@ from planner.documents.deal.products import (
     product_name,
     products_of,
 )
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.offers.schema import DESIGN, Offer, Price, SidePurchase
 
 

@@ -8,11 +8,11 @@ from itertools import zip_longest
 
 from planner.analysis.backup_storage import backup_tb, second_copy_tb
 from planner.analysis.capacity.licenses import MIN_CORES
-from planner.core.formatting import NARROW, and_list, format_rounded, number, storage_size
-from planner.core.plan import Plan
 from planner.documents.deal.kinds import LICENSES, PURCHASES
 from planner.documents.deal.needs import needed_lines
 from planner.documents.deal.recovery_host import RECOVERY_HOST, recovery_host
+from planner.engine.core.formatting import NARROW, and_list, format_rounded, number, storage_size
+from planner.engine.core.plan import Plan
 from planner.offers.backup_materials import BACKUP_SERVER
 from planner.offers.clusters import clusters_of
 from planner.offers.other_servers import SERVER_ROLES, other_server

@@ -12,12 +12,12 @@ from planner.analysis.capacity.licenses import (
     needs_rights,
 )
 from planner.analysis.recovery import replica_groups, vms_in
-from planner.core.caching import once_per_plan
-from planner.core.formatting import gib, pluralize, storage_size
-from planner.core.labels import system_name, version_name
-from planner.core.plan import VERSIONS, Plan, at_least
-from planner.core.vms import total_load
 from planner.documents.deal.software import license_version
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.formatting import gib, pluralize, storage_size
+from planner.engine.core.labels import system_name, version_name
+from planner.engine.core.plan import VERSIONS, Plan, at_least
+from planner.engine.core.vms import total_load
 from planner.engine.schema import Vm
 from planner.engine.schema.fields import Edition
 from planner.offers.clusters import clusters_of

@@ -5,11 +5,11 @@ from math import ceil
 
 from planner.analysis.capacity.license_versions import newest_license_version
 from planner.analysis.capacity.licenses import CORES_IN_A_PACK
-from planner.core.formatting import join_names, pluralize
-from planner.core.labels import version_name
-from planner.core.plan import VERSIONS, Plan
-from planner.core.software import sold_software
-from planner.core.vms import vm_by_name
+from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.labels import version_name
+from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.software import sold_software
+from planner.engine.core.vms import vm_by_name
 from planner.engine.schema import Software
 from planner.engine.schema.fields import Version
 from planner.offers.clusters import clusters_of

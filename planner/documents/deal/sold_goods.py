@@ -3,15 +3,15 @@
 from collections.abc import Collection, Iterator, Sequence
 from math import ceil
 
-from planner.core.formatting import TIMES, and_list, pluralize
-from planner.core.grouping import by_key
-from planner.core.labels import lower_first
-from planner.core.plan import Plan
 from planner.documents.content.sold import Sold, SoldLine
 from planner.documents.deal.covers import kinds_of, listed_kind
 from planner.documents.deal.kinds import ITEMIZED, PURCHASES, SHARED, WORK
 from planner.documents.deal.needs import needed_lines, needed_purchases
 from planner.documents.deal.products import product_name
+from planner.engine.core.formatting import TIMES, and_list, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.labels import lower_first
+from planner.engine.core.plan import Plan
 from planner.offers.clusters import clusters_of
 from planner.offers.materials import OWNED, Group, Material
 from planner.offers.schema import Offer, Price, SidePurchase

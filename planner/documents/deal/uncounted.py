@@ -4,12 +4,12 @@ from collections.abc import Iterator
 
 from planner.analysis.connections.file_servers import needs_lan_connection
 from planner.analysis.connections.management_ports import management_ports
-from planner.core.assumptions import is_assumed
-from planner.core.formatting import and_list, pluralize
-from planner.core.hosted_arrays import hosted_arrays, physical_arrays
-from planner.core.plan import Plan
 from planner.documents.content.sold import Sold
 from planner.documents.deal import deal
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.plan import Plan
 from planner.offers.pieces import pieces
 
 

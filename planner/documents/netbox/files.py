@@ -9,10 +9,10 @@ import io
 from collections.abc import Collection
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
-from planner.core.plan import Plan
 from planner.documents.content.document import NO_BREAK
 from planner.documents.netbox.mapping import BASE_UNIT, netbox_objects
 from planner.documents.netbox.objects import KINDS, TAG_COLOR, Item, Value, slug
+from planner.engine.core.plan import Plan
 from planner.importers.table_export import csv_text
 from planner.importers.text_tables import escape_formula
 

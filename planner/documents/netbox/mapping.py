@@ -14,8 +14,6 @@ from planner.analysis.connections.direct_cables import direct_partners, second_e
 from planner.analysis.connections.racks import Device, height_of, racks
 from planner.analysis.connections.subnets import network_with
 from planner.analysis.placement.model import instance_names
-from planner.core.hosted_arrays import physical_arrays
-from planner.core.plan import Plan
 from planner.documents.build_steps.plan_terms import interface_alias
 from planner.documents.build_steps.switch_ports import port_networks
 from planner.documents.confirmed_values import confirmed_values
@@ -31,6 +29,8 @@ from planner.documents.netbox.objects import (
     slug,
     truncate_with_hash,
 )
+from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Cable, Hba, Network, Nic, Node, Vm
 
 ROLES = {"Server": "2196f3", "Switch": "4caf50", "Storage": "ff9800"}  # role name to color

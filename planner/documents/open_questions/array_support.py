@@ -1,12 +1,12 @@
 """The consultant's question whether the vendor of a new array supports the design."""
 
 from planner.analysis.connections.storage_paths import has_direct_cables
-from planner.core.baseline import is_in_place
-from planner.core.formatting import and_list
-from planner.core.hosted_arrays import physical_arrays
-from planner.core.paths import path
-from planner.core.plan import Plan
 from planner.documents.open_questions.missing_text import Place
+from planner.engine.core.baseline import is_in_place
+from planner.engine.core.formatting import and_list
+from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import StorageArray
 from planner.offers.array_materials import describe_ports, far_ends
 

@@ -2,15 +2,15 @@
 
 from collections.abc import Iterable
 
-from planner.core.formatting import and_list
-from planner.core.grouping import by_key
-from planner.core.labels import label, lower_first
-from planner.core.like_parts import like_subjects
-from planner.core.name_ranges import natural_sorted
-from planner.core.paths import names_in, path
-from planner.core.plan import Plan
-from planner.core.subject_labels import field_at, subject_label
 from planner.documents.prerequisites.model import names_in_sentence
+from planner.engine.core.formatting import and_list
+from planner.engine.core.grouping import by_key
+from planner.engine.core.labels import label, lower_first
+from planner.engine.core.like_parts import like_subjects
+from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.paths import names_in, path
+from planner.engine.core.plan import Plan
+from planner.engine.core.subject_labels import field_at, subject_label
 
 Place = tuple[str, str]  # an object's path and one of its fields
 

@@ -3,16 +3,16 @@
 from collections.abc import Iterator
 
 from planner.analysis.failures.phrases import names_text
-from planner.core.assumptions import assumed_fields, assumed_places
-from planner.core.formatting import and_list
-from planner.core.grouping import common
-from planner.core.hosted_arrays import physical_arrays
-from planner.core.labels import version_name
-from planner.core.paths import path
-from planner.core.plan import Plan, at_least
 from planner.documents.acceptance.conditions import uncabled_file_servers
 from planner.documents.chapters.resilience import in_words
 from planner.documents.prerequisites.model import Owner
+from planner.engine.core.assumptions import assumed_fields, assumed_places
+from planner.engine.core.formatting import and_list
+from planner.engine.core.grouping import common
+from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.labels import version_name
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan, at_least
 
 Statement = tuple[str, Owner]
 

@@ -6,13 +6,13 @@ from functools import partial
 from ipaddress import ip_address
 
 from planner.analysis.placement.live_migration import can_live_migrate
-from planner.core.plan import Plan, at_least
-from planner.core.vm_origins import has_only_physical
 from planner.documents.build_steps.plan_terms import (
     has_server_core,
     uses_iwarp,
     uses_storage_replica,
 )
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.vm_origins import has_only_physical
 
 DYNAMIC = "49152 to 65535"
 EVERY_NODE = "every node"

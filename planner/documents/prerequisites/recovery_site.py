@@ -2,10 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.core.backup import sold_protection
-from planner.core.formatting import and_list
-from planner.core.plan import Plan
-from planner.core.project_dates import ProjectDates
 from planner.documents.build_steps.replica_steps import (
     CERTIFICATES,
     replica_link_speeds,
@@ -13,6 +9,10 @@ from planner.documents.build_steps.replica_steps import (
 )
 from planner.documents.deal.recovery_host import recovery_host, required_system
 from planner.documents.prerequisites.model import Prerequisite, ask_for, need
+from planner.engine.core.backup import sold_protection
+from planner.engine.core.formatting import and_list
+from planner.engine.core.plan import Plan
+from planner.engine.core.project_dates import ProjectDates
 
 
 def recovery_site(plan: Plan, dates: ProjectDates | None) -> Iterator[Prerequisite]:

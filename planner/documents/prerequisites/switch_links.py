@@ -15,11 +15,6 @@ from planner.analysis.connections.switch_networks import (
     uplinked,
     uses_uplinks,
 )
-from planner.core.formatting import and_list, pluralize
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
-from planner.core.rooms import switch_twins
-from planner.core.traffic_classes import ROCE
 from planner.documents.build_steps.plan_terms import jumbo_mtu
 from planner.documents.build_steps.switch_ports import trunk_text
 from planner.documents.prerequisites.model import (
@@ -28,6 +23,11 @@ from planner.documents.prerequisites.model import (
     need,
 )
 from planner.documents.shared_hardware import new_links, new_uplinks, shared_switches
+from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import switch_twins
+from planner.engine.core.traffic_classes import ROCE
 from planner.engine.schema import Network
 
 

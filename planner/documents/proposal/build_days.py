@@ -7,14 +7,14 @@ from planner.change_plan import change_plan
 from planner.change_plan.build_obstacle import build_obstacle
 from planner.change_plan.new_cluster.from_hosts import build_minutes
 from planner.change_plan.work import BUILD_KINDS
-from planner.core.kept_hosts import kept_hosts
-from planner.core.plan import Plan
-from planner.core.vms import total_load
 from planner.documents.proposal.change_days import (
     HANDOVER_DAYS,
     suggested_days,
 )
 from planner.documents.proposal.visits import as_days, billed_minutes
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import total_load
 from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
 from planner.offers.phases import lacks_days

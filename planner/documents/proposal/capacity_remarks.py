@@ -4,9 +4,9 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from planner.analysis.capacity.processors import processors_with_nodes_down
-from planner.core.formatting import number
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.core.formatting import number
 
 
 class LimitRemark(NamedTuple):

@@ -6,8 +6,8 @@ from dataclasses import replace
 from planner.change_plan import ProjectDates, Task, change_plan, dated_clusters
 from planner.change_plan.window_groups import takes_window
 from planner.change_plan.work import BUILD_KINDS
-from planner.core.plan import Plan
 from planner.documents.proposal.visits import Visit, after_hours_days, visits_for
+from planner.engine.core.plan import Plan
 from planner.offers.clauses import Clause
 from planner.offers.clusters import clusters_of
 from planner.offers.phases import CHANGE_PHASES

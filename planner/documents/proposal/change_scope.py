@@ -6,12 +6,12 @@ from enum import Enum, auto
 
 from planner.analysis.connections.multipath import has_paths_without_mpio
 from planner.analysis.new_replicas import newly_replicated
-from planner.core.backup import sells_backup
-from planner.core.baseline import devices, existing_device, renamed_baseline, retired_devices
-from planner.core.caching import once_per_plan
-from planner.core.host_ports import ports
-from planner.core.lifecycle import versions_after
-from planner.core.plan import Plan
+from planner.engine.core.backup import sells_backup
+from planner.engine.core.baseline import devices, existing_device, renamed_baseline, retired_devices
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.host_ports import ports
+from planner.engine.core.lifecycle import versions_after
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, StorageArray, Switch
 from planner.offers.pieces import hardware
 

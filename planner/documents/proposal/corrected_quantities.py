@@ -3,9 +3,9 @@
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
-from planner.core.formatting import number
-from planner.core.plan import Plan
 from planner.documents.proposal.english.words import quantity
+from planner.engine.core.formatting import number
+from planner.engine.core.plan import Plan
 from planner.offers.same_product import counted_as_sold
 from planner.offers.schema import DESIGN, Offer, Piece, SidePurchase
 

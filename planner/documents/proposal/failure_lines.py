@@ -13,13 +13,6 @@ from planner.analysis.failures.effects import (
 from planner.analysis.failures.replicas import serving_arrays
 from planner.analysis.placement.after_failure import place_after_failure
 from planner.analysis.placement.tolerance import placement_tolerance
-from planner.core.assumptions import assumed_places
-from planner.core.caching import once_per_plan
-from planner.core.grouping import by_key
-from planner.core.guessed_hardware import assumes_client_feeds
-from planner.core.hosted_arrays import is_hosted
-from planner.core.plan import Plan
-from planner.core.rooms import room_routes
 from planner.documents.proposal.failures import (
     LOCATIONS,
     FailureCase,
@@ -33,6 +26,13 @@ from planner.documents.proposal.failures import (
     unless_guessed,
     without_ratio,
 )
+from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.guessed_hardware import assumes_client_feeds
+from planner.engine.core.hosted_arrays import is_hosted
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import room_routes
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,10 +5,10 @@ from typing import get_args
 
 from planner.change_plan import Task, change_plan
 from planner.change_plan.work import Repair
-from planner.core.grouping import by_key
-from planner.core.health import current_faults, is_minor
-from planner.core.lasting_faults import subject_after
-from planner.core.plan import Plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.health import current_faults, is_minor
+from planner.engine.core.lasting_faults import subject_after
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Observation
 from planner.offers.published import FaultOutcome
 

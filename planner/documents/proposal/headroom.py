@@ -13,18 +13,18 @@ from planner.analysis.failures.impact import no_vm_can_run
 from planner.analysis.placement.placement import place_all
 from planner.analysis.placement.site_loss import worst_site_loss
 from planner.analysis.placement.tolerance import placement_tolerance
-from planner.core.caching import once_per_plan
-from planner.core.guessed_hardware import (
-    SERVER_SIZES,
-    guessed_topics,
-)
-from planner.core.plan import Plan
 from planner.documents.proposal.failures import (
     failure_in_maintenance,
     server_outcome,
     site_failure,
     without_ratio,
 )
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.guessed_hardware import (
+    SERVER_SIZES,
+    guessed_topics,
+)
+from planner.engine.core.plan import Plan
 
 MAX_DOWN = 2  # one server under maintenance and one that has failed
 

@@ -7,11 +7,11 @@ from dataclasses import asdict, dataclass, replace
 from decimal import Decimal
 from typing import Any
 
-from planner.core.faults import ArgumentError
-from planner.core.money import MAX_CENTS
-from planner.core.plan import Plan
 from planner.documents.proposal.hardware_prices import plan_prices
 from planner.documents.proposal.languages import LANGUAGES
+from planner.engine.core.faults import ArgumentError
+from planner.engine.core.money import MAX_CENTS
+from planner.engine.core.plan import Plan
 from planner.offers import prices
 from planner.offers.licenses import SMALL_PACK
 from planner.offers.schema import Offer, Price

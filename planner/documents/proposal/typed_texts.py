@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.offers.clusters import clusters_of
 from planner.offers.placeholders import standard_fields
 from planner.offers.schema import OWN_TERMS, Offer

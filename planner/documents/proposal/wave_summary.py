@@ -6,11 +6,11 @@ from dataclasses import replace
 
 from planner.change_plan import Task
 from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.core.formatting import hours
-from planner.core.name_ranges import abbreviate_names
-from planner.core.plan import Plan
 from planner.documents.proposal.dated_work import ClusterWork, OptionWork
 from planner.documents.proposal.migration_issues import migration_issues
+from planner.engine.core.formatting import hours
+from planner.engine.core.name_ranges import abbreviate_names
+from planner.engine.core.plan import Plan
 from planner.offers.schema import Migration, MoveWave, Offer
 from planner.vm_moves.choices import chosen_method, rollback_days
 from planner.vm_moves.methods import METHODS

@@ -5,8 +5,8 @@ from itertools import groupby
 
 from planner.change_plan import Task
 from planner.change_plan.upgrade_summary import upgrade_rounds
-from planner.core.grouping import by_key
 from planner.documents.proposal.dated_work import OptionWork
+from planner.engine.core.grouping import by_key
 
 MAX_PERIODS = 5
 Tasks = Sequence[Task]

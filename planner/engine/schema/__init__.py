@@ -1,7 +1,7 @@
-"""The classes and fields of ``cluster-plan/1``, which ``planner.core.plan.Plan`` combines.
+"""The classes and fields of ``cluster-plan/1``, which ``planner.engine.core.plan.Plan`` combines.
 
 Names, units and field order follow the file format. ``None`` means *not set*, and lists are tuples.
-Objects refer to each other by name, and ``planner.core.references`` checks these references.
+Objects refer to each other by name, and ``planner.engine.core.references`` checks these references.
 """
 
 from planner.engine.schema.cluster import (

@@ -9,7 +9,7 @@ from planner.analysis.connections.cable_labels import (
     InvalidPatternError,
     check_pattern,
 )
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.importers.build_workbook.upload import UploadedSheet, cell_text
 
 ABOUT = "About"  # the sheet that names the revision the workbook was generated from

@@ -4,8 +4,8 @@ import re
 from collections import defaultdict
 from typing import Any, NamedTuple
 
-from planner.core.formatting import join_names
-from planner.core.paths import path
+from planner.engine.core.formatting import join_names
+from planner.engine.core.paths import path
 from planner.engine.schema.fields import normalize_address
 from planner.importers.cluster_report.nics import driver_property, virtual_adapter
 from planner.importers.cluster_report.platform import cluster_addresses, network_of

@@ -6,10 +6,10 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from planner import plan_json
-from planner.core.ownership import as_today
-from planner.core.paths import Position, path
-from planner.core.plan import Plan
-from planner.core.references import reference_faults
+from planner.engine.core.ownership import as_today
+from planner.engine.core.paths import Position, path
+from planner.engine.core.plan import Plan
+from planner.engine.core.references import reference_faults
 from planner.engine.schema import Vm
 from planner.importers.cluster_report.adapters import read_interfaces
 from planner.importers.cluster_report.hbas import read_hbas

@@ -1,6 +1,6 @@
 """Reads the nodes' HBAs and iSCSI initiator names from a cluster report into the plan."""
 
-from planner.core.paths import path
+from planner.engine.core.paths import path
 from planner.engine.schema.fields import normalize_wwn
 from planner.importers.cluster_report.health import hba_links
 from planner.importers.cluster_report.reading import (

@@ -2,7 +2,7 @@
 
 import ipaddress
 
-from planner.core.paths import path
+from planner.engine.core.paths import path
 from planner.importers.cluster_report.reading import (
     Part,
     Reading,

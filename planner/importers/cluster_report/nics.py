@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable, Iterator
 
-from planner.core.paths import path
+from planner.engine.core.paths import path
 from planner.importers.cluster_report.health.states import has_lost_its_peers
 from planner.importers.cluster_report.model_names import plain_model, same_nic
 from planner.importers.cluster_report.platform import network_of

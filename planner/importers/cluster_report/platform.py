@@ -4,9 +4,9 @@ import ipaddress
 import statistics
 from collections.abc import Mapping
 
-from planner.core.lifecycle import FUNCTIONAL_LEVELS
-from planner.core.paths import path
-from planner.core.plan import VERSIONS
+from planner.engine.core.lifecycle import FUNCTIONAL_LEVELS
+from planner.engine.core.paths import path
+from planner.engine.core.plan import VERSIONS
 from planner.engine.schema.fields import Version
 from planner.importers.cluster_report.editions import editions_by_node
 from planner.importers.cluster_report.reading import (

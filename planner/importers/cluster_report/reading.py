@@ -7,8 +7,8 @@ from enum import StrEnum
 from typing import Any
 
 from planner import plan_json
-from planner.core.plan import Plan
-from planner.core.sections import TITLES
+from planner.engine.core.plan import Plan
+from planner.engine.core.sections import TITLES
 from planner.importers.cluster_report.health.results import HealthResults
 from planner.importers.cluster_report.report import Answers, ClusterReport
 

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping
 
-from planner.core.grouping import by_key
+from planner.engine.core.grouping import by_key
 from planner.importers.cluster_report.reading import Reading, find_by_name
 from planner.importers.cluster_report.report import Values
 

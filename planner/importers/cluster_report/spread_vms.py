@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from planner.core.vms import additional_volumes
+from planner.engine.core.vms import additional_volumes
 from planner.engine.schema import Vm
 from planner.importers.cluster_report.reading import Part
 from planner.plan_json import part_from_document

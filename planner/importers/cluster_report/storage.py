@@ -2,7 +2,7 @@
 
 from collections import Counter
 
-from planner.core.paths import path
+from planner.engine.core.paths import path
 from planner.importers.cluster_report.disk_paths import SHARE
 from planner.importers.cluster_report.health.sessions import check_sessions
 from planner.importers.cluster_report.health.states import RESOURCE_OFFLINE

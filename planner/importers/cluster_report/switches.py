@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from planner.core.paths import path
+from planner.engine.core.paths import path
 from planner.importers.cluster_report.reading import (
     Part,
     Reading,

@@ -3,7 +3,7 @@
 import re
 from dataclasses import dataclass
 
-from planner.core.paths import path
+from planner.engine.core.paths import path
 from planner.importers.cluster_report.health.states import RESOURCE_OFFLINE, required_rows
 from planner.importers.cluster_report.platform import resource_values, resources
 from planner.importers.cluster_report.reading import (

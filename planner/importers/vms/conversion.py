@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from planner.core.formatting import number
-from planner.core.host_ports import vm_switches
-from planner.core.plan import Plan
+from planner.engine.core.formatting import number
+from planner.engine.core.host_ports import vm_switches
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Vm, VmDisk, VmNic
 from planner.importers.vms.inventory import SourceDisk, SourceNic, SourceVm
 from planner.importers.vms.selection import ImportChoices

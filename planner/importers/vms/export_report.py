@@ -7,8 +7,8 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import asdict
 from typing import Any
 
-from planner.core.amounts import NOTHING, UNKNOWN
-from planner.core.formatting import and_list
+from planner.engine.core.amounts import NOTHING, UNKNOWN
+from planner.engine.core.formatting import and_list
 from planner.importers.columns import SourceTable, int_at, text_at, texts_of
 from planner.importers.import_report import UsedColumn, column_name
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from planner import sandbox
-from planner.core.formatting import join_names
+from planner.engine.core.formatting import join_names
 from planner.importers import error_messages
 from planner.importers.columns import SourceTable, text_at
 from planner.importers.left_out import IS_NAMELESS, hidden_rows_note

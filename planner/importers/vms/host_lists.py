@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from enum import IntEnum
 
-from planner.core.computer_names import computer_name
+from planner.engine.core.computer_names import computer_name
 from planner.importers.column_headers import plain_header
 from planner.importers.columns import SourceTable, text_at, texts_of
 from planner.importers.vms import plain_list

@@ -4,9 +4,9 @@ import math
 import re
 from collections.abc import Callable
 
-from planner.core.amounts import possible_values
-from planner.core.formatting import and_list
-from planner.core.units import conversion_factor
+from planner.engine.core.amounts import possible_values
+from planner.engine.core.formatting import and_list
+from planner.engine.core.units import conversion_factor
 from planner.importers.column_headers import plain_header, read_headers, split_words
 from planner.importers.columns import Row, amount_at
 from planner.importers.import_report import column_name

@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from planner.core.computer_names import computer_name
-from planner.core.kept_hosts import existing_hosts
-from planner.core.known_hardware.unknown_models import processor_vendor
-from planner.core.plan import Plan, with_migration
+from planner.engine.core.computer_names import computer_name
+from planner.engine.core.kept_hosts import existing_hosts
+from planner.engine.core.known_hardware.unknown_models import processor_vendor
+from planner.engine.core.plan import Plan, with_migration
 from planner.engine.schema import MigrationChoices, OldHost, Processor, Vm
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
 

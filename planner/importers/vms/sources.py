@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import replace
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import VmSource
 from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.importers.vms.old_hosts import HostNames, with_old_hosts

@@ -5,7 +5,7 @@ Settings come first, because they cost nothing. Nodes are added late, as copies 
 
 from collections.abc import Collection, Sequence
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.recommendation.change import Remedy
 from planner.recommendation.remedies import (
     capacity,

@@ -13,13 +13,13 @@ from planner.analysis.network_layout.existing_networks import switch_for_vms
 from planner.analysis.network_layout.free_ranges import RangeTooSmallError
 from planner.analysis.network_layout.networks import free_name
 from planner.analysis.placement.live_migration import migration_networks
-from planner.core.formatting import and_list, gbps
-from planner.core.grouping import by_key
-from planner.core.paths import with_value
-from planner.core.plan import Plan
 from planner.designer.nic_cards import MAX_NICS
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.teaming import switches_open_to_vms
+from planner.engine.core.formatting import and_list, gbps
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Interface, Network, Nic, Node
 from planner.recommendation.change import Outcome, RecommendedChange, nodes_text
 from planner.recommendation.goals import suits_direct_migration

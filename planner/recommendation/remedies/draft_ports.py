@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from typing import Any
 
-from planner.core.paths import with_value
-from planner.core.plan import Connection, Plan
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import Connection, Plan
 from planner.engine.schema import Interface, Nic, Node
 
 PLACEHOLDER_PREFIX = "\0"  # which no real name can contain

@@ -8,11 +8,11 @@ from planner.analysis.capacity.storage_pool import drive_roles, pool_drives
 from planner.analysis.network_layout.networks import free_name
 from planner.change_plan.node_effects import overfills_pool
 from planner.change_plan.vm_files import reformatted_pool_volumes
-from planner.core.baseline import existing_device
-from planner.core.formatting import gib_to_tb, pluralize, tb, with_unit
-from planner.core.ownership import with_ownership
-from planner.core.paths import with_value
-from planner.core.plan import Plan
+from planner.engine.core.baseline import existing_device
+from planner.engine.core.formatting import gib_to_tb, pluralize, tb, with_unit
+from planner.engine.core.ownership import with_ownership
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Drive, Node
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.costs import cost

@@ -4,8 +4,8 @@ from collections.abc import Container
 from dataclasses import replace
 from typing import Any
 
-from planner.core.paths import Names, map_parts
-from planner.core.plan import Plan
+from planner.engine.core.paths import Names, map_parts
+from planner.engine.core.plan import Plan
 
 
 def change_items(plan: Plan, pattern: str, names: Container[str], **values: Any) -> Plan:

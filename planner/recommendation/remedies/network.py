@@ -5,11 +5,11 @@ from functools import partial
 from itertools import chain, takewhile
 
 from planner.analysis.placement.live_migration import migration_networks
-from planner.core.formatting import and_list
-from planner.core.guessed_hardware import guessed_topics
-from planner.core.link_speeds import at_link_speeds, switch_port_speeds
-from planner.core.paths import with_value
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list
+from planner.engine.core.guessed_hardware import guessed_topics
+from planner.engine.core.link_speeds import at_link_speeds, switch_port_speeds
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import Plan
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy, apply_steps
 from planner.recommendation.goals import NO_RDMA, SLOW_PAIR
 from planner.recommendation.remedies.direct_migration import (

@@ -6,15 +6,15 @@ from dataclasses import replace
 from planner.analysis.connections.storage_paths import array_cables, stack_of
 from planner.analysis.failures.phrases import names_text
 from planner.analysis.new_cluster import is_new_cluster, kept_arrays
-from planner.core.baseline import DEVICE_LISTS, devices, existing_device
-from planner.core.formatting import and_list, gbps
-from planner.core.guessed_hardware import guessed_topics
-from planner.core.labels import version_name
-from planner.core.link_speeds import switch_port_speeds
-from planner.core.plan import VERSIONS, Plan
 from planner.designer.change_request import ChangeRequest
 from planner.designer.planned_changes import ChangeError, array_obstacle, replaceable_switches
 from planner.designer.port_layout import FAST_GBPS
+from planner.engine.core.baseline import DEVICE_LISTS, devices, existing_device
+from planner.engine.core.formatting import and_list, gbps
+from planner.engine.core.guessed_hardware import guessed_topics
+from planner.engine.core.labels import version_name
+from planner.engine.core.link_speeds import switch_port_speeds
+from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.schema.fields import Version
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.completion import design_request

@@ -4,12 +4,12 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import Any
 
-from planner.core.added_parts import is_uncertified
-from planner.core.baseline import devices
-from planner.core.known_hardware.nodes import is_sold_used
-from planner.core.ownership import with_ownership
-from planner.core.plan import Plan
-from planner.core.purchase_marks import as_new
+from planner.engine.core.added_parts import is_uncertified
+from planner.engine.core.baseline import devices
+from planner.engine.core.known_hardware.nodes import is_sold_used
+from planner.engine.core.ownership import with_ownership
+from planner.engine.core.plan import Plan
+from planner.engine.core.purchase_marks import as_new
 from planner.engine.schema import Hba, Nic, Node, StorageArray, Switch
 from planner.engine.schema.nodes import UPGRADE_ROOM
 from planner.recommendation.change import RecommendedChange, nodes_text

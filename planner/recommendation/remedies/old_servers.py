@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.recommendation.change import Outcome
 from planner.recommendation.remedies.replacement import server_replacements
 from planner.recommendation.remedies.switch_speeds import (

@@ -4,11 +4,11 @@ from collections import Counter
 from collections.abc import Iterator
 
 from planner.analysis.network_layout.cables import port_groups
-from planner.core.formatting import and_list, gbps, pluralize
-from planner.core.grouping import by_key
-from planner.core.paths import PartIndex, parts_at
-from planner.core.plan import Plan
 from planner.designer.teaming import switches_open_to_vms
+from planner.engine.core.formatting import and_list, gbps, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import PartIndex, parts_at
+from planner.engine.core.plan import Plan
 from planner.recommendation.remedies.storage_paths import host_port_instructions
 
 

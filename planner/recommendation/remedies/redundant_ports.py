@@ -6,9 +6,9 @@ from typing import Literal, NamedTuple
 from planner.analysis.connections.storage_paths import fabric_of, network_of
 from planner.analysis.connections.switch_networks import switches_by_network, uplinked
 from planner.analysis.network_layout.cables import port_groups
-from planner.core.grouping import by_key
-from planner.core.paths import Names
-from planner.core.plan import Plan
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import Names
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, StorageArray, Switch
 
 Role = Literal["lan", "storage"]

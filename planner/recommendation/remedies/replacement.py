@@ -10,14 +10,6 @@ from typing import Any
 from planner.analysis.capacity.memory import memory_after_failures
 from planner.analysis.failures.phrases import names_text
 from planner.analysis.network_layout.cables import port_groups
-from planner.core.formatting import join_names
-from planner.core.guessed_hardware import SIZES, guessed_topics
-from planner.core.kept_hosts import kept_node_names, with_hosts_retired
-from planner.core.known_hardware.processors import vendor_of
-from planner.core.known_hardware.tables import VENDOR_NAMES
-from planner.core.name_series import next_name
-from planner.core.paths import Names, map_parts, names_in, parts_at, with_value
-from planner.core.plan import Plan
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.nic_cards import cards_for, nic_kind
 from planner.designer.node_copies import with_node_count
@@ -27,6 +19,14 @@ from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stages.nodes import FEATURES
 from planner.designer.stages.storage import has_direct_hbas
 from planner.designer.successors import with_free_addresses, with_own_names
+from planner.engine.core.formatting import join_names
+from planner.engine.core.guessed_hardware import SIZES, guessed_topics
+from planner.engine.core.kept_hosts import kept_node_names, with_hosts_retired
+from planner.engine.core.known_hardware.processors import vendor_of
+from planner.engine.core.known_hardware.tables import VENDOR_NAMES
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import Names, map_parts, names_in, parts_at, with_value
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Nic, Node, Processor
 from planner.offers.licenses import CORES_IN_A_PACK
 from planner.recommendation.change import (

@@ -16,18 +16,18 @@ from typing import Any, NamedTuple
 
 from planner.analysis.network_layout.cables import STORAGE, port_groups
 from planner.analysis.network_layout.free_ranges import RangeTooSmallError
-from planner.core.baseline import is_client_hardware
-from planner.core.formatting import and_list, gbps
-from planner.core.grouping import by_key
-from planner.core.host_ports import physical_port
-from planner.core.known_hardware.adapters import ONBOARD
-from planner.core.name_series import next_name
-from planner.core.paths import map_parts
-from planner.core.plan import Plan, at_least
 from planner.designer.edit import Edit
 from planner.designer.nic_cards import MAX_NICS, nic_kind
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.stages import cable_ends
+from planner.engine.core.baseline import is_client_hardware
+from planner.engine.core.formatting import and_list, gbps
+from planner.engine.core.grouping import by_key
+from planner.engine.core.host_ports import physical_port
+from planner.engine.core.known_hardware.adapters import ONBOARD
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import map_parts
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Nic, Node
 from planner.offers.adapter_materials import ports_to_order
 from planner.recommendation.change import Outcome, RecommendedChange

@@ -6,13 +6,13 @@ from functools import partial
 
 from planner.analysis.connections.multipath import has_paths_without_mpio
 from planner.analysis.failures.room_conditions import assumes_internet_lines
-from planner.core.formatting import join_names
-from planner.core.name_series import next_name
-from planner.core.paths import names_in, with_value
-from planner.core.plan import Plan
-from planner.core.rooms import rooms_of, site_noun
-from planner.core.subject_labels import subject_label
 from planner.designer.stages.rooms import with_witness_outside
+from planner.engine.core.formatting import join_names
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import names_in, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import rooms_of, site_noun
+from planner.engine.core.subject_labels import subject_label
 from planner.engine.schema import DomainController, Witness
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.rules import Finding

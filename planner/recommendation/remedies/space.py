@@ -9,20 +9,28 @@ from planner.analysis.capacity.array_space import array_spaces, may_be_rated_in_
 from planner.analysis.capacity.storage_need import sizes_after_retirement
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.resiliency import MIN_SERVERS
-from planner.core.added_parts import upgraded_server
-from planner.core.formatting import and_list, choice, gib, gib_to_tb, join_names, pluralize, tb
-from planner.core.grouping import by_key
-from planner.core.guessed_hardware import (
+from planner.designer.stages.capacity import resiliency_values
+from planner.engine.core.added_parts import upgraded_server
+from planner.engine.core.formatting import (
+    and_list,
+    choice,
+    gib,
+    gib_to_tb,
+    join_names,
+    pluralize,
+    tb,
+)
+from planner.engine.core.grouping import by_key
+from planner.engine.core.guessed_hardware import (
     guessed_topics,
     guessed_volumes,
     leftover_volumes,
     without_leftover_volumes,
 )
-from planner.core.labels import lower_first
-from planner.core.paths import names_in
-from planner.core.plan import Plan
-from planner.core.purchase_marking import with_upgrades_marked
-from planner.designer.stages.capacity import resiliency_values
+from planner.engine.core.labels import lower_first
+from planner.engine.core.paths import names_in
+from planner.engine.core.plan import Plan
+from planner.engine.core.purchase_marking import with_upgrades_marked
 from planner.recommendation.change import (
     Option,
     Outcome,

@@ -14,13 +14,13 @@ from planner.analysis.network_layout.cables import (
     TO_CLIENTS,
 )
 from planner.analysis.network_layout.networks import free_name
-from planner.core.array_types import uses_single_subnet
-from planner.core.assumptions import is_assumed
-from planner.core.grouping import by_key
-from planner.core.name_series import next_name
-from planner.core.paths import Names, map_parts, with_value
-from planner.core.plan import Connection, Plan
 from planner.designer.port_traffic import has_direct_nics
+from planner.engine.core.array_types import uses_single_subnet
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.grouping import by_key
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import Names, map_parts, with_value
+from planner.engine.core.plan import Connection, Plan
 from planner.engine.schema import ArrayPort, Network, Node, StorageArray
 from planner.recommendation.remedies.draft_ports import (
     connections_for,

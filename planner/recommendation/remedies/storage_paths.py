@@ -5,18 +5,18 @@ from dataclasses import replace
 from functools import partial
 
 from planner.analysis.connections.storage_paths import storage_hbas
-from planner.core import host_ports
-from planner.core.array_types import is_single_controller_nas
-from planner.core.copies import copy_as
-from planner.core.formatting import and_list
-from planner.core.grouping import common
-from planner.core.name_series import next_name
-from planner.core.paths import Names, map_parts, path, with_value
-from planner.core.plan import Plan
 from planner.designer.edit import Edit
 from planner.designer.stages import array_ports, cable_ends
 from planner.designer.stages.controllers import ports_for_controllers
 from planner.designer.stages.storage import has_direct_hbas
+from planner.engine.core import host_ports
+from planner.engine.core.array_types import is_single_controller_nas
+from planner.engine.core.copies import copy_as
+from planner.engine.core.formatting import and_list
+from planner.engine.core.grouping import common
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import Names, map_parts, path, with_value
+from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Hba, Node
 from planner.recommendation.change import (
     Option,

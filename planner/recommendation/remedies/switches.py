@@ -12,18 +12,18 @@ from typing import Any
 
 from planner.analysis.connections.storage_paths import stack_of
 from planner.analysis.network_layout.networks import free_name
-from planner.core.baseline import is_client_hardware
-from planner.core.copies import copy_as
-from planner.core.formatting import and_list, join_names, pluralize
-from planner.core.grouping import by_key
-from planner.core.link_speeds import limiting_speed
-from planner.core.name_series import next_name
-from planner.core.paths import Names, map_parts
-from planner.core.plan import Plan
-from planner.core.rooms import switch_twins
 from planner.designer.new_switches import spanning_channels, with_independent_teams, without_stacks
 from planner.designer.port_patterns import PORTS
 from planner.designer.second_room import LINK_CABLES
+from planner.engine.core.baseline import is_client_hardware
+from planner.engine.core.copies import copy_as
+from planner.engine.core.formatting import and_list, join_names, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.link_speeds import limiting_speed
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import Names, map_parts
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import switch_twins
 from planner.engine.schema import Switch
 from planner.recommendation.change import Outcome, RecommendedChange, apply_steps
 from planner.recommendation.remedies.named_items import change_items

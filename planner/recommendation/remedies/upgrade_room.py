@@ -2,11 +2,11 @@
 
 from collections.abc import Collection
 
-from planner.core.formatting import gib
-from planner.core.grouping import by_key
-from planner.core.known_hardware.nodes import usable_memory_slots
-from planner.core.ownership import existing_server, with_ownership
-from planner.core.plan import Plan
+from planner.engine.core.formatting import gib
+from planner.engine.core.grouping import by_key
+from planner.engine.core.known_hardware.nodes import usable_memory_slots
+from planner.engine.core.ownership import existing_server, with_ownership
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 from planner.recommendation.change import nodes_text
 

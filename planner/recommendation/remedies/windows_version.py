@@ -5,19 +5,19 @@ from dataclasses import replace
 from functools import partial
 
 from planner.analysis.placement.live_migration import can_live_migrate
-from planner.core.added_parts import new_cards
-from planner.core.formatting import day, join_names
-from planner.core.guest_os import SERVERS
-from planner.core.known_hardware.nodes import unlisted_processor_note
-from planner.core.labels import version_name
-from planner.core.lifecycle import SUPPORT, upgrade_declared
-from planner.core.paths import with_value
-from planner.core.plan import VERSIONS, Plan, at_least
-from planner.core.vms import vms_by_guest_system
 from planner.designer.change_request import ChangeRequest
 from planner.designer.planned_changes import ChangeError
 from planner.designer.stages.inherited_settings import with_workgroup_authentication
 from planner.designer.teaming import TEAMINGS
+from planner.engine.core.added_parts import new_cards
+from planner.engine.core.formatting import day, join_names
+from planner.engine.core.guest_os import SERVERS
+from planner.engine.core.known_hardware.nodes import unlisted_processor_note
+from planner.engine.core.labels import version_name
+from planner.engine.core.lifecycle import SUPPORT, upgrade_declared
+from planner.engine.core.paths import with_value
+from planner.engine.core.plan import VERSIONS, Plan, at_least
+from planner.engine.core.vms import vms_by_guest_system
 from planner.engine.schema.fields import Version
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.recommendation.completion import design_request

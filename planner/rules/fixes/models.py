@@ -1,8 +1,8 @@
 """Fixes for values that contradict a known hardware model."""
 
-from planner.core.known_hardware.nodes import known_cores
-from planner.core.paths import change_part, find_part
-from planner.core.plan import Plan
+from planner.engine.core.known_hardware.nodes import known_cores
+from planner.engine.core.paths import change_part, find_part
+from planner.engine.core.plan import Plan
 from planner.rules.fixes.base import fix
 
 

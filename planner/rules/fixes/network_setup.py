@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.analysis.network_atc import with_network_atc
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.rules.fixes.base import fix
 
 

@@ -2,7 +2,7 @@
 
 import re
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 IBM_CLIENT = re.compile(r"\btsm\b|\btivoli\b|\b(?:spectrum|storage) protect\b", re.IGNORECASE)
 BACKUP_CLIENT = re.compile(r"backup|networker|commvault|data protector", re.IGNORECASE)

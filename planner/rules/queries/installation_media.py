@@ -4,8 +4,8 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from planner.core.plan import Plan
-from planner.core.update_level import BUILDS, Update
+from planner.engine.core.plan import Plan
+from planner.engine.core.update_level import BUILDS, Update
 from planner.engine.schema import Node
 from planner.engine.schema.fields import Version
 from planner.rules.queries.storage import uses_s2d

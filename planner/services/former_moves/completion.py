@@ -9,7 +9,7 @@ from django.db import transaction
 
 from planner import plan_json
 from planner.analysis.placement.model import instance_names
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema import FixedWave
 from planner.models import ConvertedMove, Plan as PlanRow
 from planner.models.sections import MAX_CACHED_PLANS, content_key, plan_of

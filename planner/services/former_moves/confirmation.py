@@ -4,11 +4,11 @@ import hashlib
 from collections.abc import Sequence
 
 from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.core.formatting import hours
-from planner.core.plan import Plan
 from planner.documents.proposal.dated_work import OptionWork
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.wave_summary import planned_waves_of
+from planner.engine.core.formatting import hours
+from planner.engine.core.plan import Plan
 from planner.models import Plan as PlanRow
 from planner.services.former_moves.completion import conversion_of
 from planner.services.former_moves.conversion import Conversion

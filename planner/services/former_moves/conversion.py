@@ -6,9 +6,9 @@ from typing import get_args
 
 from planner.analysis.waves import MIB_PER_GIB
 from planner.change_plan.new_cluster.fixed_waves import edited_waves
-from planner.core.maintenance_window import MAX_OPEN_MINUTES, MIN_HOURS, YEARS
-from planner.core.plan import Plan
-from planner.core.quantities import GB_PER_GIB
+from planner.engine.core.maintenance_window import MAX_OPEN_MINUTES, MIN_HOURS, YEARS
+from planner.engine.core.plan import Plan
+from planner.engine.core.quantities import GB_PER_GIB
 from planner.engine.schema import MaintenanceWindow, MigrationChoices, VmSource
 from planner.engine.schema.migration import MAX_ROLLBACK_DAYS
 from planner.engine.schema.work import MAX_COPY_RATE, Weekday

@@ -9,9 +9,9 @@ from django.utils import timezone
 from planner.analysis.placement.model import instance_names
 from planner.analysis.waves import VMS_IN_WAVE, Wave
 from planner.change_plan.new_cluster.wave_names import PILOT, numbered_names
-from planner.core.formatting import and_list
-from planner.core.plan import Plan
 from planner.documents.proposal.languages import LANGUAGES
+from planner.engine.core.formatting import and_list
+from planner.engine.core.plan import Plan
 from planner.importers.vms.inventory import SourceVm
 from planner.importers.vms.scenario import is_from_hyper_v
 from planner.models import Plan as PlanRow

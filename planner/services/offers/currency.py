@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.core.price_list import ListedPrice
+from planner.engine.core.price_list import ListedPrice
 from planner.models import Plan as PlanRow
 from planner.offers.labor import billed_by
 from planner.offers.schema import Offer

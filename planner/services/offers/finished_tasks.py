@@ -6,7 +6,7 @@ from datetime import timedelta
 from django.utils import timezone
 
 from planner.change_plan import change_plan
-from planner.core.project_dates import (
+from planner.engine.core.project_dates import (
     FinishedTask,
     OfferProgress,
     OptionProgress,

@@ -7,8 +7,8 @@ from typing import Any
 from django.db.models import QuerySet
 from django.utils import timezone
 
-from planner.core.plan import Plan
 from planner.documents.content.document_info import DocumentInfo
+from planner.engine.core.plan import Plan
 from planner.engine.schema import OwnWork
 from planner.models import Plan as PlanRow, Release
 from planner.offers.schema import Offer

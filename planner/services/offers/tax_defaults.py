@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Any
 
-from planner.core.countries import country_of
+from planner.engine.core.countries import country_of
 from planner.models import CompanyDetails
 from planner.offers.schema import Offer, Tax
 

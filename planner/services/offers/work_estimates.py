@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 from django.db.models import QuerySet
 
-from planner.core.plan import Plan
 from planner.documents.proposal.change_days import (
     suggested_phases,
 )
+from planner.engine.core.plan import Plan
 from planner.models import (
     Offer as StoredOffer,
     Plan as PlanRow,

@@ -6,10 +6,10 @@ from typing import NamedTuple
 from django.db import transaction
 
 from planner.change_plan.differences import differences
-from planner.core.corrections import apply_corrections
-from planner.core.plan import Plan
 from planner.designer.answered_facts import split_answers, with_answers
 from planner.designer.corrected_changes import with_corrected_hardware
+from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.plan import Plan
 from planner.models import Action, Plan as PlanRow, User
 from planner.services.plans.merging import ConflictChoices, plan_to_store
 from planner.services.plans.saving import Saved, save_with_others

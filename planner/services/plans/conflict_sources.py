@@ -3,8 +3,8 @@
 from collections.abc import Callable, Collection, Iterable
 from itertools import pairwise
 
-from planner.core import sections
-from planner.core.plan import Plan
+from planner.engine.core import sections
+from planner.engine.core.plan import Plan
 from planner.models import Plan as PlanRow, Revision, User
 from planner.services.plans.stored_plan import load_revision
 

@@ -8,7 +8,7 @@ from datetime import date
 
 from planner.change_plan import ProjectDates
 from planner.change_plan.dating import dated_tasks, entered_days
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.models import Plan as PlanRow
 from planner.services.build_records import records_of
 

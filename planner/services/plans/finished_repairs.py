@@ -2,8 +2,8 @@
 
 from planner.change_plan import change_plan
 from planner.change_plan.work import Repair
-from planner.core.plan import Plan
 from planner.documents.build_progress import ONCE, step_progress
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Observation
 from planner.models import Plan as PlanRow
 from planner.services.build_records import attempts

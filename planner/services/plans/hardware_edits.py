@@ -13,13 +13,13 @@ from django.db import models
 from django.utils import timezone
 
 from planner import plan_json
-from planner.core.accepted_findings import move_accepted
-from planner.core.far_ends import PORT_LISTS
-from planner.core.hardware import model_name
-from planner.core.model_changes import is_other_model
-from planner.core.paths import Names, find_item, find_value, path, replace_at, replace_part
-from planner.core.plan import Plan
-from planner.core.renaming import rename_ports, rename_references
+from planner.engine.core.accepted_findings import move_accepted
+from planner.engine.core.far_ends import PORT_LISTS
+from planner.engine.core.hardware import model_name
+from planner.engine.core.model_changes import is_other_model
+from planner.engine.core.paths import Names, find_item, find_value, path, replace_at, replace_part
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import rename_ports, rename_references
 from planner.engine.schema import Certification, StorageArray
 from planner.engine.schema.fields import normalize_line
 from planner.models import Hba, Nic, Node, Storage

@@ -3,9 +3,9 @@
 from dataclasses import replace
 from typing import Any, NamedTuple, get_args
 
-from planner.core.host_ports import vm_switches
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.host_ports import vm_switches
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Certification, Hba, Nic, Node, StorageArray
 from planner.engine.schema.fields import Purpose
 from planner.rules.base import Problem

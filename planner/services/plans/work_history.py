@@ -12,8 +12,8 @@ from typing import NamedTuple
 
 from planner.change_plan.outline import Outline, outline, without_annotations
 from planner.change_plan.work_map import SAME_WORK, WorkMap
-from planner.core.device_ids import DevicePath, device_predecessors
-from planner.core.sections import section_of
+from planner.engine.core.device_ids import DevicePath, device_predecessors
+from planner.engine.core.sections import section_of
 from planner.models import Plan as PlanRow, SectionDocument
 from planner.models.sections import unpack_section
 from planner.services.plans.stored_plan import Digests, plan_with

@@ -14,11 +14,11 @@ from ninja.errors import HttpError, ValidationError
 import clusterwright
 from planner import plan_json
 from planner.change_plan.overview import change_overview
-from planner.core.faults import ArgumentError
-from planner.core.plan import Plan
-from planner.core.project_dates import ProjectDates
 from planner.designer.change_request import read_request
 from planner.designer.planned_changes import ChangeError
+from planner.engine.core.faults import ArgumentError
+from planner.engine.core.plan import Plan
+from planner.engine.core.project_dates import ProjectDates
 from planner.recommendation import Recommendation, recommend
 from planner.recommendation.requested_change import Advisor, plan_request
 from planner.services.plans.designing import other_clusters

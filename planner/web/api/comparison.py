@@ -9,7 +9,7 @@ from pydantic import Field
 
 from planner.comparison.changed_values import ChangedValue
 from planner.comparison.merge_patch import patch_between
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.services.plans.comparison import compare_revisions
 from planner.web.api.access import find_plan, log_api_download, refuse
 from planner.web.api.revisions import complete_document

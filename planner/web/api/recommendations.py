@@ -12,7 +12,7 @@ from ninja.errors import ValidationError
 
 import clusterwright
 from planner import plan_json
-from planner.core.faults import ArgumentError
+from planner.engine.core.faults import ArgumentError
 from planner.recommendation import Recommendation, recommend
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.verdicts import verdict_terms

@@ -11,7 +11,7 @@ from ninja import Schema
 from pydantic import AfterValidator, ConfigDict, Field
 from pydantic.config import JsonDict
 
-from planner.core.price_list import ListedPrice
+from planner.engine.core.price_list import ListedPrice
 from planner.engine.schema.fields import Scenario, normalize_text
 from planner.models import Plan as PlanRow, Revision, SearchTerm, User
 from planner.services.clients.client_change import change_text

@@ -7,9 +7,9 @@ from django.urls import reverse
 
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.new_cluster.host_moves import groups_of
-from planner.core.formatting import join_names, pluralize
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
+from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Application
 from planner.importers.application_list import MAX_NAMED, ApplicationList, ListedVm
 from planner.importers.import_report import ImportRemark

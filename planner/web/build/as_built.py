@@ -13,9 +13,9 @@ from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.as_built import NOT_VISIBLE, AsBuilt, Deviation, differs, summary
 from planner.as_built.process import RefusedReportError
-from planner.core.plan import Plan
 from planner.documents.build_steps import steps
 from planner.documents.cluster_report_script import report_script
+from planner.engine.core.plan import Plan
 from planner.models import Action, ClusterReport
 from planner.services import cluster_reports
 from planner.services.jobs import live_workers

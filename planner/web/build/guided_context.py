@@ -6,7 +6,6 @@ from typing import Any
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.core.project_dates import ProjectDates
 from planner.documents.build_progress import (
     Task,
     TaskGroup,
@@ -17,6 +16,7 @@ from planner.documents.content.steps import prose
 from planner.documents.guided_steps import Guide, due_in_later_rounds
 from planner.documents.step_route import Route
 from planner.documents.step_tables import lookups
+from planner.engine.core.project_dates import ProjectDates
 from planner.models import Action
 from planner.web.build.published_steps import PublishedSteps, published_release
 from planner.web.build.shown_steps import (

@@ -7,12 +7,12 @@ from typing import Any, NamedTuple
 from django import forms
 from django.utils import timezone
 
-from planner.core.formatting import and_list
-from planner.core.hardware import HardwareKey, HardwareModel, change_parts, with_model
-from planner.core.labels import version_name
-from planner.core.like_parts import LikeParts
-from planner.core.model_changes import follow_model_changes
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list
+from planner.engine.core.hardware import HardwareKey, HardwareModel, change_parts, with_model
+from planner.engine.core.labels import version_name
+from planner.engine.core.like_parts import LikeParts
+from planner.engine.core.model_changes import follow_model_changes
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Certification, Nic, Node
 from planner.engine.schema.field_info import FieldInfo
 from planner.engine.schema.fields import Version

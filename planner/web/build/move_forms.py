@@ -7,8 +7,8 @@ from django import forms
 from django.core.files.uploadedfile import UploadedFile
 from django.http import QueryDict
 
-from planner.core.formatting import join_names
-from planner.core.plan import Plan
+from planner.engine.core.formatting import join_names
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Application
 from planner.importers.application_list import ApplicationList, read_applications
 from planner.importers.hardware_list import FaultyListError

@@ -14,15 +14,15 @@ from django.forms.boundfield import BoundWidget
 
 from planner import plan_json
 from planner.analysis.network_layout.proposed_addresses import proposed_addresses
-from planner.core.assumptions import confirm, is_assumed
-from planner.core.field_paths import leaves
-from planner.core.guessed_hardware import guessed_places
-from planner.core.labels import field_info
-from planner.core.paths import change_part, field_path, find_part, part_at
-from planner.core.plan import Plan
-from planner.core.structure import field_annotations
-from planner.core.subject_labels import field_at
 from planner.designer.questions.name_texts import read_unit
+from planner.engine.core.assumptions import confirm, is_assumed
+from planner.engine.core.field_paths import leaves
+from planner.engine.core.guessed_hardware import guessed_places
+from planner.engine.core.labels import field_info
+from planner.engine.core.paths import change_part, field_path, find_part, part_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.structure import field_annotations
+from planner.engine.core.subject_labels import field_at
 from planner.engine.schema.field_info import FieldInfo
 from planner.models import Question
 from planner.services.client_question_answers import answer_text, class_at, note_text

@@ -8,9 +8,9 @@ from django.http import HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_http_methods
 
-from planner.core.labels import label
-from planner.core.paths import names_in
-from planner.core.subject_labels import field_at, subjects_label
+from planner.engine.core.labels import label
+from planner.engine.core.paths import names_in
+from planner.engine.core.subject_labels import field_at, subjects_label
 from planner.models import ValidationFile
 from planner.rules import Unknown
 from planner.services import validation

@@ -9,8 +9,8 @@ from django.http import HttpResponse, QueryDict
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.core.formatting import and_list, join_names, pluralize
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list, join_names, pluralize
+from planner.engine.core.plan import Plan
 from planner.services.clusters import create_clusters
 from planner.services.moves import change_settings
 from planner.vmware.clusters import DATABASES

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import NamedTuple
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.web.design.summaries import cluster, networks, servers, storage
 from planner.web.design.summaries.parts import Summary
 from planner.web.grid.lists import VMS

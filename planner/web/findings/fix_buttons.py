@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import islice
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.rules import Finding
 from planner.rules.fixes import Fix, fixes_for
 

@@ -6,11 +6,11 @@ from uuid import UUID
 
 from django.urls import reverse
 
-from planner.core import sections
-from planner.core.assumptions import assumed_places
-from planner.core.paths import names_in, path
-from planner.core.plan import Plan
-from planner.core.structure import member_name, part_of
+from planner.engine.core import sections
+from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.paths import names_in, path
+from planner.engine.core.plan import Plan
+from planner.engine.core.structure import member_name, part_of
 from planner.rules import Finding
 from planner.web.grid.blocks import Block
 from planner.web.grid.common_values import common_columns

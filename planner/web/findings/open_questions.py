@@ -4,13 +4,13 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from planner.comparison.changed_values import WHOLE_PLAN
-from planner.core.labels import label
-from planner.core.like_parts import like_subjects
-from planner.core.paths import first_field
-from planner.core.plan import Plan
-from planner.core.question_sentences import question_sentence
-from planner.core.subject_labels import field_at, question_key, subject_label, subjects_label
 from planner.engine import schema
+from planner.engine.core.labels import label
+from planner.engine.core.like_parts import like_subjects
+from planner.engine.core.paths import first_field
+from planner.engine.core.plan import Plan
+from planner.engine.core.question_sentences import question_sentence
+from planner.engine.core.subject_labels import field_at, question_key, subject_label, subjects_label
 from planner.rules import Finding, Level
 from planner.rules.stages import Stage, stage_of
 from planner.web.findings.fix_buttons import FixButton, fix_buttons_for

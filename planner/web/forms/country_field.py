@@ -2,7 +2,7 @@
 
 from django import forms
 
-from planner.core.countries import COUNTRIES, NEED_A_REGION, country_choices
+from planner.engine.core.countries import COUNTRIES, NEED_A_REGION, country_choices
 
 
 def country_field(initial: str = "") -> forms.ChoiceField:

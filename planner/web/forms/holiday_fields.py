@@ -6,8 +6,13 @@ from django.urls import reverse
 from django.utils.html import format_html_join
 from django.views.decorators.http import require_safe
 
-from planner.core.countries import NEED_A_REGION
-from planner.core.public_holidays import country_names, region_fault, region_names, split_region
+from planner.engine.core.countries import NEED_A_REGION
+from planner.engine.core.public_holidays import (
+    country_names,
+    region_fault,
+    region_names,
+    split_region,
+)
 from planner.web.http import PageRequest
 from planner.web.plan_access import plan_page
 

@@ -2,7 +2,7 @@
 
 from django import forms
 
-from planner.core.countries import has_two_taxes
+from planner.engine.core.countries import has_two_taxes
 from planner.offers.schema import MAX_TAX_NAME
 
 

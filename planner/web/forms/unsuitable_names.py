@@ -4,8 +4,8 @@ from typing import Any
 
 from django import forms
 
-from planner.core.field_paths import Leaf
-from planner.core.plan import Plan
+from planner.engine.core.field_paths import Leaf
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Volume
 
 PEER_FIELDS = {

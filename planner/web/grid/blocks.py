@@ -12,14 +12,14 @@ from typing import Any
 from crispy_forms.helper import FormHelper
 from django.http import QueryDict
 
-from planner.core.accepted_findings import move_accepted
-from planner.core.baseline import DEVICE_LISTS
-from planner.core.far_ends import PORT_LISTS
-from planner.core.field_paths import leaves
-from planner.core.name_series import next_name
-from planner.core.paths import Position, part_at, path, replace_at
-from planner.core.plan import Plan
-from planner.core.renaming import rename_ports, rename_references
+from planner.engine.core.accepted_findings import move_accepted
+from planner.engine.core.baseline import DEVICE_LISTS
+from planner.engine.core.far_ends import PORT_LISTS
+from planner.engine.core.field_paths import leaves
+from planner.engine.core.name_series import next_name
+from planner.engine.core.paths import Position, part_at, path, replace_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.renaming import rename_ports, rename_references
 from planner.engine.schema import Node, StorageArray
 from planner.engine.schema.field_info import fields_with
 from planner.web.forms.field_groups import FieldGroup

@@ -9,12 +9,12 @@ from urllib.parse import urlencode
 
 from django.http import QueryDict
 
-from planner.core.field_paths import Leaf, leaves
-from planner.core.labels import label
-from planner.core.paths import find_value, names_in, path
-from planner.core.plan import Plan
-from planner.core.structure import field_annotations, part_of
-from planner.core.subject_labels import field_at, subject_label
+from planner.engine.core.field_paths import Leaf, leaves
+from planner.engine.core.labels import label
+from planner.engine.core.paths import find_value, names_in, path
+from planner.engine.core.plan import Plan
+from planner.engine.core.structure import field_annotations, part_of
+from planner.engine.core.subject_labels import field_at, subject_label
 from planner.models import Comment
 from planner.rules import RULES, Finding, Report
 from planner.web.findings.fix_links import PlanLinks, section_of

@@ -3,9 +3,9 @@
 from collections.abc import Mapping, Sequence
 
 from planner.analysis.network_layout.proposed_addresses import proposed_addresses
-from planner.core.formatting import join_names, pluralize
-from planner.core.paths import Position, part_at, path, replace_at
-from planner.core.plan import Plan
+from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.paths import Position, part_at, path, replace_at
+from planner.engine.core.plan import Plan
 from planner.web.grid.blocks import BoundBlock
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.lists import INTERFACES

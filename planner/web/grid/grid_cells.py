@@ -14,9 +14,9 @@ from django.template.loader import render_to_string
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
-from planner.core.field_paths import Leaf
-from planner.core.grouping import by_key
-from planner.core.labels import choices
+from planner.engine.core.field_paths import Leaf
+from planner.engine.core.grouping import by_key
+from planner.engine.core.labels import choices
 from planner.web.forms.fields import UNDECIDED, NameList, show_number
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.grid import GridRow

@@ -9,8 +9,8 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.core.plan import Plan
-from planner.core.subject_labels import position_text
+from planner.engine.core.plan import Plan
+from planner.engine.core.subject_labels import position_text
 from planner.models import Plan as PlanRow
 from planner.plan_json import InvalidPlanError
 from planner.services.plans.designing import other_clusters

@@ -7,7 +7,7 @@ from typing import Any
 
 from django.http import QueryDict
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.web.grid.list_spec import ListSpec
 from planner.web.http import read_integer
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from django.http import QueryDict
 
-from planner.core.formatting import join_names, pluralize
+from planner.engine.core.formatting import join_names, pluralize
 from planner.importers.list_rows import quote_row
 from planner.importers.text_tables import parse_pasted_cells
 

@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from planner.analysis.capacity.memory import MemorySum, memory_after_failures
-from planner.core.formatting import gib, pluralize
-from planner.core.labels import label
-from planner.core.plan import Plan
-from planner.core.subject_labels import field_at, subject_label
+from planner.engine.core.formatting import gib, pluralize
+from planner.engine.core.labels import label
+from planner.engine.core.plan import Plan
+from planner.engine.core.subject_labels import field_at, subject_label
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import QuestionPlace
 

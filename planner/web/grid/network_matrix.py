@@ -9,9 +9,9 @@ from functools import cached_property
 
 from django.http import QueryDict
 
-from planner.core.paths import Position, path
-from planner.core.plan import Plan
-from planner.core.typed_addresses import read_address
+from planner.engine.core.paths import Position, path
+from planner.engine.core.plan import Plan
+from planner.engine.core.typed_addresses import read_address
 from planner.engine.schema import Interface, Node
 from planner.web.forms.fields import UnknownNameError, read_name, sentence
 from planner.web.forms.part_form import posted_name, row_count

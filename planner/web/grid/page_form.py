@@ -5,16 +5,16 @@ from collections.abc import Callable, Iterator, Sequence
 from django.http import QueryDict
 from django.utils.functional import cached_property
 
-from planner.core.assumptions import is_assumed
-from planner.core.create_referenced import create_referenced
-from planner.core.model_changes import follow_model_changes, lost_status_message
-from planner.core.paths import part_at, path, replace_at
-from planner.core.plan import Plan
-from planner.core.references import ReferenceFault, reference_faults
-from planner.core.renaming import canonical
-from planner.core.subject_labels import position_text
-from planner.core.vm_origins import with_vm_edits_recorded
 from planner.designer.questions.name_texts import IncompleteUnitError, read_unit
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.create_referenced import create_referenced
+from planner.engine.core.model_changes import follow_model_changes, lost_status_message
+from planner.engine.core.paths import part_at, path, replace_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.references import ReferenceFault, reference_faults
+from planner.engine.core.renaming import canonical
+from planner.engine.core.subject_labels import position_text
+from planner.engine.core.vm_origins import with_vm_edits_recorded
 from planner.engine.schema import Vm
 from planner.sizing.plan_limits import limit_fault
 from planner.web.forms.fields import sentence

@@ -4,8 +4,8 @@ from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 
-from planner.core.paths import Position
-from planner.core.plan import Plan
+from planner.engine.core.paths import Position
+from planner.engine.core.plan import Plan
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.new_names import CreateOffer
 

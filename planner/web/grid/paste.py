@@ -7,7 +7,7 @@ from typing import Any, cast
 from django import forms
 from django.http import QueryDict
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.importers.column_headers import NO, YES, matching_option
 from planner.importers.import_report import report_lines
 from planner.web.forms.fields import NameList, ParsedField

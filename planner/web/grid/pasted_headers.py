@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.core.units import conversion_factor
+from planner.engine.core.units import conversion_factor
 from planner.engine.schema import Requirement, Vm
 from planner.importers.column_headers import ColumnHeader, read_headers
 from planner.importers.columns import SourceTable

@@ -10,7 +10,7 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.engine.schema.fields import same_name
 from planner.services.plans.designing import other_clusters
 from planner.web.grid.blocks import Block

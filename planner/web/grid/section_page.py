@@ -9,9 +9,9 @@ from django.shortcuts import render
 from django.urls import reverse
 
 from planner.analysis.connections.cables import cables
-from planner.core.labels import choices
-from planner.core.plan import Plan
 from planner.designer.design import as_entered
+from planner.engine.core.labels import choices
+from planner.engine.core.plan import Plan
 from planner.engine.schema import AcceptedFinding
 from planner.models import Action, Team
 from planner.rules import Level, Report

@@ -1,7 +1,7 @@
 """The ``ListSpec`` definitions for the Storage section: arrays, array ports, volumes and drives."""
 
 from planner.analysis.capacity.storage_pool import MIRROR_AND_PARITY
-from planner.core.sections import NODE_KEYS
+from planner.engine.core.sections import NODE_KEYS
 from planner.web.grid.list_spec import Column, ListSpec, has, storage_is
 from planner.web.grid.lists import CABLE, IDENTITY, IN_RACK, PART_OWNED
 from planner.web.grid.ownership_columns import DEVICE_OWNED, ownership_column

@@ -11,11 +11,11 @@ from django.core.files.uploadedfile import UploadedFile
 from django.http import QueryDict
 from django.utils.safestring import SafeString
 
-from planner.core.amounts import AmountReader
-from planner.core.formatting import pluralize
-from planner.core.labels import choices
-from planner.core.plan import Plan
-from planner.core.quantities import VCPUS_PER_CORE, Percentage
+from planner.engine.core.amounts import AmountReader
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.labels import choices
+from planner.engine.core.plan import Plan
+from planner.engine.core.quantities import VCPUS_PER_CORE, Percentage
 from planner.engine.schema import CapacityPolicy
 from planner.importers.hardware_list import FaultyListError
 from planner.importers.import_report import ImportReport

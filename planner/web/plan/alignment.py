@@ -9,7 +9,8 @@ from django.core.exceptions import SuspiciousOperation
 from django.http import HttpResponse
 from django.views.decorators.http import require_POST
 
-from planner.core.formatting import (
+from planner.designer.shared_workload import differing_vms, has_same_workload
+from planner.engine.core.formatting import (
     and_list,
     growth_text,
     join_names,
@@ -18,9 +19,8 @@ from planner.core.formatting import (
     storage_size,
     whole_gib,
 )
-from planner.core.plan import Plan
-from planner.core.vms import total_load, virtual_disks
-from planner.designer.shared_workload import differing_vms, has_same_workload
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import total_load, virtual_disks
 from planner.models import Action, Plan as PlanRow, User
 from planner.services.permissions import allowed_actions, authorize
 from planner.services.plans.alignment import (

@@ -7,7 +7,7 @@ from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.models import Action
 from planner.rules import Finding, check
 from planner.services.acceptance_answers import to_review

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from planner.core.grouping import by_key
+from planner.engine.core.grouping import by_key
 from planner.models import Action, Comment, Plan as PlanRow, User
 from planner.services.comments import may_edit, text_with_mentions
 from planner.services.plans.verdicts import report_of

@@ -12,7 +12,7 @@ from django.views.decorators.http import require_http_methods
 
 from planner import plan_json
 from planner.comparison.changed_values import changed_values
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.importers.plan_pdf import NotAPlanFile, plan_from_pdf
 from planner.models import Action
 from planner.services.clients.client_change import without_former_client

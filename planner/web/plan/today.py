@@ -11,11 +11,11 @@ from django.views.decorators.http import require_http_methods, require_safe
 from planner.change_plan import ChangePlan, change_plan
 from planner.comparison.changed_values import changed_values
 from planner.comparison.planned_values import planned_values
-from planner.core.corrections import apply_corrections
-from planner.core.merge import Conflict, Side
-from planner.core.plan import Plan
-from planner.core.stored_baseline import cluster_description
 from planner.designer.corrected_changes import with_corrected_hardware
+from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.merge import Conflict, Side
+from planner.engine.core.plan import Plan
+from planner.engine.core.stored_baseline import cluster_description
 from planner.services.plans.designing import is_committed
 from planner.services.plans.today import (
     is_outdated,

@@ -5,7 +5,7 @@ from uuid import UUID
 
 from django.urls import reverse
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.web.plan.next_step.step import Link, NextStep
 
 

@@ -6,9 +6,9 @@ from functools import cache
 from django.utils.safestring import SafeString
 
 from planner import plan_json
-from planner.core.labels import version_name
-from planner.core.plan import VERSIONS, Plan
 from planner.diagrams.cluster import DrawingOptions, draw_cluster, page_svg
+from planner.engine.core.labels import version_name
+from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.schema.fields import Version
 from planner.paths import PACKAGE
 

@@ -11,7 +11,7 @@ from django.db import transaction
 from django.http import HttpResponse, QueryDict
 from django.shortcuts import redirect
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.models import Team
 from planner.services.plans.today import create_project
 from planner.services.validation import store_validation_report

@@ -8,9 +8,9 @@ from django import forms
 from django.http import QueryDict
 from django.utils import timezone
 
-from planner.core.formatting import date, pluralize
-from planner.core.money import currency_in, read_cents
-from planner.core.quantities import RENEWAL_MONTHS
+from planner.engine.core.formatting import date, pluralize
+from planner.engine.core.money import currency_in, read_cents
+from planner.engine.core.quantities import RENEWAL_MONTHS
 from planner.offers.schema import ComparedPrice, Comparison
 from planner.sizing.prices import MIN_ORDER_PAGE, Price
 from planner.vm_moves.choices import choices_of

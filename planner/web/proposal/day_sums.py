@@ -6,9 +6,9 @@ from typing import NamedTuple
 from django.forms import BoundField
 
 from planner.change_plan.model import task_numbers
-from planner.core.formatting import hours, pluralize
-from planner.core.grouping import by_key
 from planner.documents.proposal.visits import Visit, VisitKind, after_hours_days
+from planner.engine.core.formatting import hours, pluralize
+from planner.engine.core.grouping import by_key
 
 MAX_LISTED_VISITS = 12
 MAX_NUMBERED_TASKS = 6

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 from django.http import QueryDict
 
-from planner.core.money import cents_text
-from planner.core.plan import Plan
+from planner.engine.core.money import cents_text
+from planner.engine.core.plan import Plan
 from planner.offers.margin import cost_key
 from planner.offers.same_product import same_products
 from planner.offers.schema import Offer, Piece, Price

@@ -2,10 +2,10 @@
 
 from django import forms
 
-from planner.core.amounts import AmountReader
-from planner.core.quantities import Period, Quantity
 from planner.documents.proposal.english.concerns import CONCERNS
 from planner.documents.proposal.english.words import sentence
+from planner.engine.core.amounts import AmountReader
+from planner.engine.core.quantities import Period, Quantity
 from planner.offers.client_request import LEASE_BASIS, MAX_TERM_MONTHS, ClientRequest
 from planner.offers.schema import Offer
 from planner.web.forms.fields import read_count, show_number

@@ -10,8 +10,8 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.core.formatting import pluralize
-from planner.core.labels import version_name
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.labels import version_name
 from planner.importers.vms.inventory import SourceVm
 from planner.importers.vms.not_checked import not_checked
 from planner.services.import_vms import add_physical_servers, count_vms

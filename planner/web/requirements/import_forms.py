@@ -8,8 +8,8 @@ from django import forms
 from django.core.files.uploadedfile import UploadedFile
 from django.http import HttpRequest, QueryDict
 
-from planner.core.limits import MAX_VMS
-from planner.core.plan import Plan
+from planner.engine.core.limits import MAX_VMS
+from planner.engine.core.plan import Plan
 from planner.importers.vms.files import (
     MAX_BYTES,
     NotAnExportError,

@@ -10,9 +10,9 @@ from django.core.paginator import Paginator
 from planner.comparison.change_lines import change_lines, item_name
 from planner.comparison.changed_values import REMOVED, changed_value
 from planner.comparison.changes import changes
-from planner.core.formatting import NARROW, gib, number, storage_size, value_text
-from planner.core.labels import label
-from planner.core.plan import Plan
+from planner.engine.core.formatting import NARROW, gib, number, storage_size, value_text
+from planner.engine.core.labels import label
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Vm
 from planner.importers.vms.inventory import SourceVm
 from planner.importers.vms.matching import KeptValue

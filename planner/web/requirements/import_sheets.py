@@ -6,7 +6,7 @@ from typing import Any
 
 from django import forms
 
-from planner.core.formatting import join_names
+from planner.engine.core.formatting import join_names
 from planner.importers.vms.inventory import Inventory
 from planner.importers.vms.sheet_roles import VM_ROLES, SheetPreview, SheetRole
 

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from django.urls import reverse
 
-from planner.core.formatting import number, pluralize
-from planner.core.plan import Plan
+from planner.engine.core.formatting import number, pluralize
+from planner.engine.core.plan import Plan
 from planner.importers.import_report import ImportRemark
 from planner.importers.vms.inventory import SourceVm
 from planner.importers.vms.physical_servers import PhysicalList, physical_servers

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from planner.core.paths import names_in
+from planner.engine.core.paths import names_in
 
 NAME_KEYS = ("name", "network", "rule")  # the keys that identify the items of a list
 NUMBER_RANGE = re.compile(r"\{(\d+)\.\.(\d+)\}")

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.core.formatting import and_list
+from planner.engine.core.formatting import and_list
 from planner.offers.schema import Duties, Offer
 from planner.offers.stored_texts import with_current_wording
 

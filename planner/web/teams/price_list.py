@@ -13,8 +13,8 @@ from django.utils import timezone
 from django.utils.text import slugify
 from django.views.decorators.http import require_http_methods, require_safe
 
-from planner.core.formatting import date as written_date, pluralize
-from planner.core.money import (
+from planner.engine.core.formatting import date as written_date, pluralize
+from planner.engine.core.money import (
     UNCLEAR_CROWNS,
     cents_text,
     currency_in,
@@ -22,8 +22,8 @@ from planner.core.money import (
     read_cents,
     read_currency,
 )
-from planner.core.price_list import KINDS, ListedPrice
-from planner.core.quantities import SERVER_CORES, SERVER_MEMORY
+from planner.engine.core.price_list import KINDS, ListedPrice
+from planner.engine.core.quantities import SERVER_CORES, SERVER_MEMORY
 from planner.importers.dates import read_date
 from planner.importers.table_export import CONTENT_TYPES, ExportTable, write_table
 from planner.models import ALLOWED, Action, Team

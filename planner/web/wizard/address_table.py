@@ -2,10 +2,10 @@
 
 from typing import NamedTuple
 
-from planner.core.assumptions import is_assumed
-from planner.core.grouping import by_key
-from planner.core.paths import Names, parts_at
-from planner.core.plan import Plan
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import Names, parts_at
+from planner.engine.core.plan import Plan
 
 
 class Address(NamedTuple):

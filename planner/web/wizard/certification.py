@@ -10,16 +10,16 @@ from crispy_forms.layout import Layout
 from django.forms import BoundField, CharField, HiddenInput
 from django.utils import timezone
 
-from planner.core.formatting import TIMES, choice, gbps
-from planner.core.grouping import common
-from planner.core.hardware import HardwareKey, change_parts, model_name
-from planner.core.hardware_kinds import entered_card, hardware_kinds
-from planner.core.labels import version_name
-from planner.core.like_parts import LikeParts
-from planner.core.model_changes import follow_model_changes, is_other_model
-from planner.core.name_ranges import abbreviate_names
-from planner.core.plan import Plan
 from planner.documents.chapters.resilience import in_words
+from planner.engine.core.formatting import TIMES, choice, gbps
+from planner.engine.core.grouping import common
+from planner.engine.core.hardware import HardwareKey, change_parts, model_name
+from planner.engine.core.hardware_kinds import entered_card, hardware_kinds
+from planner.engine.core.labels import version_name
+from planner.engine.core.like_parts import LikeParts
+from planner.engine.core.model_changes import follow_model_changes, is_other_model
+from planner.engine.core.name_ranges import abbreviate_names
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Certification, Hba, Nic, Node, StorageArray
 from planner.web.wizard.fields import Choice, Option, TextField
 from planner.web.wizard.layout import Include, Live, MoreOptions, stacked

@@ -8,7 +8,13 @@ from typing import Any
 from django.forms import BooleanField
 
 from planner.comparison.workload import describe_growth, describe_vms
-from planner.core.formatting import (
+from planner.designer.answering import answers_of
+from planner.designer.nic_cards import NicKind
+from planner.designer.questions.answers import Answers
+from planner.designer.questions.cards import Card
+from planner.designer.questions.project import named_vms
+from planner.designer.stages.vms import placeholders
+from planner.engine.core.formatting import (
     and_list,
     choice,
     gbps,
@@ -17,14 +23,8 @@ from planner.core.formatting import (
     pluralize,
     storage_size,
 )
-from planner.core.labels import lower_first, version_name
-from planner.core.plan import Plan
-from planner.designer.answering import answers_of
-from planner.designer.nic_cards import NicKind
-from planner.designer.questions.answers import Answers
-from planner.designer.questions.cards import Card
-from planner.designer.questions.project import named_vms
-from planner.designer.stages.vms import placeholders
+from planner.engine.core.labels import lower_first, version_name
+from planner.engine.core.plan import Plan
 from planner.web.wizard.addresses import AddressesForm
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.fields import Choice

@@ -3,18 +3,18 @@
 from collections.abc import Iterator
 
 from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
-from planner.core.assumptions import is_assumed
-from planner.core.formatting import and_list, choice, join_names, windows_size
-from planner.core.grouping import by_key
-from planner.core.hardware import model_name
-from planner.core.labels import lower_first
-from planner.core.model_changes import models_with_lost_status
-from planner.core.paths import Names, parts_at
-from planner.core.plan import Plan
-from planner.core.rooms import rooms_of
 from planner.designer.questions.between_rooms import round_trip_ms, route_gbps, routes
 from planner.designer.questions.rooms import entered_rooms
 from planner.designer.wiring import duties
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.formatting import and_list, choice, join_names, windows_size
+from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware import model_name
+from planner.engine.core.labels import lower_first
+from planner.engine.core.model_changes import models_with_lost_status
+from planner.engine.core.paths import Names, parts_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.rooms import rooms_of
 from planner.engine.schema import Network, Volume
 
 ROUTE_ANSWERS = {"cable routes": routes, "link speed": route_gbps, "round-trip time": round_trip_ms}

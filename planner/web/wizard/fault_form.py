@@ -8,8 +8,8 @@ from django import forms
 from django.http import QueryDict
 from django.utils import timezone
 
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Observation
 from planner.engine.schema.health import FaultKind
 from planner.web.forms.fields import DayField

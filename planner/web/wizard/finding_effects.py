@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from planner.analysis.new_cluster import changes_vendor, is_new_cluster, upgraded_from
 from planner.change_plan import change_plan
 from planner.change_plan.kept_hosts.periods import UnprotectedPeriod, count_unprotected_vms
-from planner.core.formatting import and_list, pluralize
-from planner.core.kept_hosts import kept_hosts
-from planner.core.known_hardware.nodes import unlisted_processor_note
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.known_hardware.nodes import unlisted_processor_note
+from planner.engine.core.plan import Plan
 from planner.rules import Finding, Level, Report
 from planner.rules.causes import group_by_cause
 from planner.rules.problems import Problem, as_problems

@@ -2,7 +2,7 @@
 
 from django.contrib import messages
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.models import Plan as PlanRow
 from planner.plan_json import InvalidPlanError
 from planner.rules import check

@@ -7,8 +7,9 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from planner.core.added_parts import is_uncertified
-from planner.core.formatting import (
+from planner.documents.proposal.english.pieces import SWITCHES, price_name
+from planner.engine.core.added_parts import is_uncertified
+from planner.engine.core.formatting import (
     TIMES,
     and_list,
     choice,
@@ -18,10 +19,9 @@ from planner.core.formatting import (
     storage_size,
     tb,
 )
-from planner.core.grouping import by_key
-from planner.core.hardware import model_name
-from planner.core.plan import Plan
-from planner.documents.proposal.english.pieces import SWITCHES, price_name
+from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware import model_name
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba, Nic, Node, StorageArray
 from planner.offers.clusters import clusters_of
 from planner.offers.licenses import CORES_IN_A_PACK, DESKTOPS, is_pack, single_licenses, split_packs

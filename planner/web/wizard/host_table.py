@@ -6,18 +6,18 @@ from typing import Any, get_args
 
 from planner.change_plan.new_cluster.old_hosts import cause_on_hosts
 from planner.change_plan.new_cluster.wording import STOP_REASONS
-from planner.core import quantities
-from planner.core.formatting import choice, gib, join_names, pluralize
-from planner.core.grouping import by_key
-from planner.core.kept_hosts import kept_hosts, needs_boot_drives
-from planner.core.labels import SHORT_VERSIONS
-from planner.core.name_ranges import name_ranges, natural_sorted
-from planner.core.ownership import added_memory_gib
-from planner.core.plan import VERSIONS, Plan
 from planner.designer.host_nodes import ANY_NODE, with_planned_memory
 from planner.designer.questions import old_hosts
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
+from planner.engine.core import quantities
+from planner.engine.core.formatting import choice, gib, join_names, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.kept_hosts import kept_hosts, needs_boot_drives
+from planner.engine.core.labels import SHORT_VERSIONS
+from planner.engine.core.name_ranges import name_ranges, natural_sorted
+from planner.engine.core.ownership import added_memory_gib
+from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.schema import MigrationChoices, OldHost, Processor
 from planner.engine.schema.migration import BootDevice
 from planner.vm_moves.choices import chosen_method, source_platform

@@ -1,12 +1,12 @@
 """What the Networking step says about the cards of existing hosts that become nodes."""
 
-from planner.core.formatting import join_names, pluralize
-from planner.core.grouping import by_key
-from planner.core.kept_hosts import kept_hosts
-from planner.core.name_ranges import name_ranges
-from planner.core.ownership import added_cards
-from planner.core.plan import Plan
-from planner.core.similar_nodes import NodeGroup
+from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.name_ranges import name_ranges
+from planner.engine.core.ownership import added_cards
+from planner.engine.core.plan import Plan
+from planner.engine.core.similar_nodes import NodeGroup
 from planner.engine.schema import Nic
 
 NOTHING_ORDERED = "Enter the cards that each kept host has today. So far, none is ordered for it."

@@ -15,16 +15,16 @@ from planner.analysis.capacity.owned_licenses import (
     planned_shortfalls,
     unlicensed_cores,
 )
-from planner.core.formatting import and_list, number
-from planner.core.labels import choices, version_name
-from planner.core.ownership import can_be_today
-from planner.core.plan import Plan, at_least
-from planner.core.quantities import LICENSED_CORES
-from planner.core.vms import total_load
 from planner.designer.license_costs import list_cost
 from planner.designer.questions.answers import Answers
 from planner.designer.running_cluster import is_description
 from planner.documents.chapters.license_count import describe_license_count
+from planner.engine.core.formatting import and_list, number
+from planner.engine.core.labels import choices, version_name
+from planner.engine.core.ownership import can_be_today
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.quantities import LICENSED_CORES
+from planner.engine.core.vms import total_load
 from planner.engine.schema import OwnedLicenses
 from planner.engine.schema.fields import Edition
 from planner.sizing.licenses import round_half_up

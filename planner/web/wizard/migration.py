@@ -6,9 +6,9 @@ from planner.change_plan import ChangePlan, Task
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.states import running_only
 from planner.change_plan.task import last_day_of
-from planner.core.formatting import date, pluralize
-from planner.core.plan import Plan
 from planner.documents.chapters.resilience import in_words
+from planner.engine.core.formatting import date, pluralize
+from planner.engine.core.plan import Plan
 from planner.vm_moves.choices import chosen_method, source_platform
 from planner.vm_moves.methods import METHODS
 

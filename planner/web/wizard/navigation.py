@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from typing import Any
 
-from planner.core.formatting import pluralize
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.rules import Finding, Level, Report
 from planner.rules.report import GRAVE
 from planner.web.migration_refusals import migration_refusals

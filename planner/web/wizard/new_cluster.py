@@ -6,11 +6,11 @@ from typing import Any, NamedTuple
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.states import clusters_after
-from planner.core.formatting import pluralize
-from planner.core.plan import Plan
-from planner.core.quantities import COPY_RATE
-from planner.core.vms import total_load
 from planner.documents.chapters.resilience import in_words
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.plan import Plan
+from planner.engine.core.quantities import COPY_RATE
+from planner.engine.core.vms import total_load
 from planner.engine.schema import OwnWork
 from planner.web.forms.fields import ParsedField, read_count
 from planner.web.wizard.task_forms import TaskForm

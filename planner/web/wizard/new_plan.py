@@ -9,8 +9,8 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
-from planner.core.plan import Plan
 from planner.designer.answering import default_plan
+from planner.engine.core.plan import Plan
 from planner.models import Membership, Plan as PlanRow, Team
 from planner.rules import check
 from planner.services.plans.verdicts import verdict_terms

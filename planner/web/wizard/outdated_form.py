@@ -12,7 +12,7 @@ from django.http import HttpResponse
 from django.utils.text import capfirst
 
 import planner
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.web.http import PageRequest, banner_response
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.project import UPLOADS

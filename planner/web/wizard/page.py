@@ -6,8 +6,8 @@ from typing import Any
 from django.http import HttpResponse
 from django.shortcuts import render
 
-from planner.core.kept_hosts import existing_hosts
-from planner.core.plan import Plan
+from planner.engine.core.kept_hosts import existing_hosts
+from planner.engine.core.plan import Plan
 from planner.rules import Report
 from planner.sizing.node_count import site_count
 from planner.web.http import PageRequest

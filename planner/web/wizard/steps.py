@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.rules import Report
 from planner.rules.facts import Source, source
 from planner.web.wizard import passed_checks, summaries

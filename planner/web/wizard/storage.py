@@ -4,15 +4,6 @@ from typing import Any, ClassVar
 
 from crispy_forms.layout import Div, Layout
 
-from planner.core import quantities
-from planner.core.array_types import uses_single_subnet
-from planner.core.formatting import choice as choice_label
-from planner.core.grouping import common
-from planner.core.hardware import model_name
-from planner.core.kept_hosts import kept_hosts
-from planner.core.labels import version_name
-from planner.core.plan import Plan, at_least
-from planner.core.quantities import in_terabytes
 from planner.designer.questions.answers import Answers
 from planner.designer.questions.descriptions import SIZE_OR_COUNT
 from planner.designer.questions.pool import has_simple_drives
@@ -22,6 +13,15 @@ from planner.designer.questions.storage_texts import question_about_type
 from planner.designer.questions.switches import CAN_BE_DIRECT
 from planner.designer.stages.storage import BLOCK_STORAGE, FIRST_VERSION, POOL, has_simple_storage
 from planner.designer.unlike_cards import fits_card_tables
+from planner.engine.core import quantities
+from planner.engine.core.array_types import uses_single_subnet
+from planner.engine.core.formatting import choice as choice_label
+from planner.engine.core.grouping import common
+from planner.engine.core.hardware import model_name
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.labels import version_name
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.quantities import in_terabytes
 from planner.engine.schema import StorageArray
 from planner.web.wizard import storage_controllers, storage_drives, storage_hbas
 from planner.web.wizard.array_origin import ArrayOrigin

@@ -7,8 +7,8 @@ from planner.analysis.capacity.array_space import ArraySpace, array_spaces, may_
 from planner.analysis.capacity.storage_need import sizes_after_retirement
 from planner.analysis.capacity.volume_space import volume_spaces
 from planner.analysis.resiliency import RESILIENCY_WORDS
-from planner.core.assumptions import is_assumed
-from planner.core.formatting import (
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.formatting import (
     GIB_PER_TIB,
     and_list,
     gib_to_tb,
@@ -19,10 +19,10 @@ from planner.core.formatting import (
     tb,
     with_unit,
 )
-from planner.core.grouping import by_key, common
-from planner.core.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
-from planner.core.kept_hosts import other_nodes
-from planner.core.plan import Plan
+from planner.engine.core.grouping import by_key, common
+from planner.engine.core.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
+from planner.engine.core.kept_hosts import other_nodes
+from planner.engine.core.plan import Plan
 
 MIN_SPARE_SHARE = 0.1  # the share of an array from which its unassigned capacity is mentioned
 

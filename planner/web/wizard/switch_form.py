@@ -5,9 +5,9 @@ from typing import Any
 from django import forms
 from django.http import QueryDict
 
-from planner.core import open_cabling
-from planner.core.open_cabling import SwitchKind
-from planner.core.plan import Plan
+from planner.engine.core import open_cabling
+from planner.engine.core.open_cabling import SwitchKind
+from planner.engine.core.plan import Plan
 
 NOT_KNOWN = ("", "Not known")
 DIRECT = "direct"

@@ -10,9 +10,9 @@ from django.views.decorators.http import require_http_methods
 
 from planner.change_plan.guesses import FACT_BY_KEY
 from planner.change_plan.vm_files import vm_volumes
-from planner.core.paths import Names, find_value, path
-from planner.core.plan import Plan
 from planner.designer.answered_facts import with_answers
+from planner.engine.core.paths import Names, find_value, path
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Vm, VmDisk
 from planner.models import Action
 from planner.services.plans.today import today_of

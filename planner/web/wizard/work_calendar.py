@@ -5,9 +5,9 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from planner.change_plan.timetable import date_range
-from planner.core.maintenance_window import weekday_numbers
-from planner.core.public_holidays import public_holidays
-from planner.core.working_days import DAY, SATURDAY, closed_period, reason_of, working_days
+from planner.engine.core.maintenance_window import weekday_numbers
+from planner.engine.core.public_holidays import public_holidays
+from planner.engine.core.working_days import DAY, SATURDAY, closed_period, reason_of, working_days
 from planner.engine.schema import ClosedDates, OwnWork
 
 MIN_MONTHS = 2

@@ -6,10 +6,10 @@ from planner import plan_json
 from planner.analysis.connections.switch_links import SwitchLink, Uplink, switch_links, uplinks
 from planner.analysis.connections.switch_networks import link_networks, uplink_networks
 from planner.analysis.failures import Component, simulate_failure
-from planner.core.merge import merge
-from planner.core.plan_templates import for_other_clients
-from planner.core.renaming import rename_references
 from planner.designer.answering import derive
+from planner.engine.core.merge import merge
+from planner.engine.core.plan_templates import for_other_clients
+from planner.engine.core.renaming import rename_references
 from planner.rules.checks.failures.single_points import single_switch
 from tests.sizing.answer_sets import answers_of
 from tests.support.builders import a_plan, a_switch, example

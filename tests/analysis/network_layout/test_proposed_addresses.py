@@ -7,7 +7,7 @@ import pytest
 
 from planner.analysis.connections.subnets import addresses_in_use
 from planner.analysis.network_layout.proposed_addresses import proposed_addresses
-from planner.core.paths import part_at, replace_at
+from planner.engine.core.paths import part_at, replace_at
 from planner.engine.schema import ClusterAddress
 from tests.designs import DESIGNS
 from tests.support.builders import a_network, a_node, a_plan, a_vm, a_vm_nic, an_interface

@@ -6,7 +6,7 @@ from dataclasses import replace
 from clusterwright import quick_start
 from planner.change_plan import ProjectDates, change_plan
 from planner.change_plan.new_cluster.wave_editing import with_earliest_date, with_vms_moved
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.engine.schema import Application, VmSource
 from planner.vm_moves.appliances import with_retired
 from tests.change_plan.kept_hosts.site_facts import VCENTER

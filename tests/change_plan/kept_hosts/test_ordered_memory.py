@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan.build_obstacle import build_obstacle
-from planner.core.formatting import gib
 from planner.designer.answering import answers_of, change_answers
+from planner.engine.core.formatting import gib
 from planner.recommendation.considerations import considerations
 from planner.recommendation.search import recommend
 from planner.rules import check

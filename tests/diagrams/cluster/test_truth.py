@@ -10,9 +10,9 @@ from planner.analysis.connections.direct_cables import direct_partners
 from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.analysis.placement import place_all
 from planner.analysis.placement.model import instance_names
-from planner.core.host_ports import physical_port
-from planner.core.paths import path
 from planner.diagrams.cluster.memory_grid import GAPS
+from planner.engine.core.host_ports import physical_port
+from planner.engine.core.paths import path
 from planner.engine.schema import Certification
 from tests.designs import DESIGNS
 from tests.diagrams.cluster.plans import (

@@ -4,11 +4,11 @@ import re
 from dataclasses import replace
 
 from planner.analysis.network_atc import with_network_atc
-from planner.core.kept_hosts import kept_hosts
-from planner.core.plan import VERSIONS, at_least
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.troubleshooting import remedies
 from planner.documents.content.steps import Commands, instructions, plain_lines
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.plan import VERSIONS, at_least
 from planner.engine.schema import Interface, NicTeam, RecoveryGroup, VirtualSan, VmHba
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES, example

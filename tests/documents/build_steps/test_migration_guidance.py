@@ -6,8 +6,8 @@ import pytest
 
 import clusterwright
 from planner.change_plan import change_plan
-from planner.core.paths import change_part
 from planner.documents.build_steps.move import migration_steps
+from planner.engine.core.paths import change_part
 from tests.documents.corpus import texts_of
 
 SCENARIOS = ["vmware_migration", "hyper_v_migration"]

@@ -4,8 +4,6 @@ from dataclasses import replace
 from functools import cache
 
 import clusterwright
-from planner.core.baseline import start_change, with_baseline
-from planner.core.paths import change_part, map_parts, with_value
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.planned_changes import (
     add_node,
@@ -13,6 +11,8 @@ from planner.designer.planned_changes import (
     replace_servers,
     upgrade_windows,
 )
+from planner.engine.core.baseline import start_change, with_baseline
+from planner.engine.core.paths import change_part, map_parts, with_value
 from planner.engine.schema import Witness
 from tests.support.running import running_cluster
 

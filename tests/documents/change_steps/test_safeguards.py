@@ -5,8 +5,6 @@ from dataclasses import replace
 from functools import cache
 
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change
-from planner.core.paths import change_part, map_parts, with_value
 from planner.designer.planned_changes import (
     add_node,
     replace_array,
@@ -18,6 +16,8 @@ from planner.documents.change_chapters.team_values import addresses
 from planner.documents.change_steps import task_steps, way_back_steps
 from planner.documents.content.blocks import Table
 from planner.documents.printing import build_plan_document
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import change_part, map_parts, with_value
 from planner.recommendation import recommend
 from tests.documents.change_steps.changes import change, pool, sound
 from tests.documents.change_steps.test_steps import assert_in_order, text_of

@@ -7,10 +7,10 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.core.paths import with_value
 from planner.documents.proposal.english.opening import suggested_opening
 from planner.documents.proposal.preparation import document, prepare, remarks
 from planner.documents.rack_space import rack_need
+from planner.engine.core.paths import with_value
 from planner.engine.schema import OtherServer
 from planner.offers import offer_json
 from planner.offers.clusters import plan_of_clusters

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.core.baseline import start_change
-from planner.core.host_ports import is_direct
 from planner.designer.planned_changes import add_node
 from planner.designer.quick_start import quick_start
 from planner.documents.deal.needs import needed_purchases
 from planner.documents.proposal.change_effects import Impact, failure_changes
 from planner.documents.proposal.english.solution import solution
+from planner.engine.core.baseline import start_change
+from planner.engine.core.host_ports import is_direct
 from planner.engine.schema import MaintenanceWindow, OwnWork
 from planner.offers.clauses import Clause
 from planner.offers.schema import Offer, Option, Price

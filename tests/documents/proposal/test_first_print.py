@@ -9,7 +9,6 @@ import pypdf
 import pytest
 
 import clusterwright
-from planner.core.paths import with_value
 from planner.documents.content.blocks import KeyFigures
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.open_questions import open_questions
@@ -26,6 +25,7 @@ from planner.documents.proposal.preparation import (
     price_workbook,
 )
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.core.paths import with_value
 from planner.engine.schema import ClosedDates, OwnWork, Witness
 from planner.offers import offer_json
 from planner.offers.move_costs import totals

@@ -10,8 +10,6 @@ import pytest
 import clusterwright
 from planner import cli, plan_json
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change, without_baseline
-from planner.core.paths import with_value
 from planner.designer.planned_changes import (
     add_node,
     replace_array,
@@ -23,6 +21,8 @@ from planner.documents.content.blocks import Table
 from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.opening import suggested_opening, title
 from planner.documents.proposal.preparation import prepare, remarks
+from planner.engine.core.baseline import start_change, without_baseline
+from planner.engine.core.paths import with_value
 from planner.offers import offer_json
 from planner.offers.schema import Offer, Option, Phase, Price
 from planner.recommendation import recommend

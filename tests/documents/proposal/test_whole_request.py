@@ -8,10 +8,10 @@ import pytest
 from planner.analysis.backup_storage import backup_tb
 from planner.change_plan import change_plan
 from planner.change_plan.work import AddTemporaryController
-from planner.core.baseline import start_change
 from planner.documents.build_steps import steps
 from planner.documents.deal.covers import listed_kind
 from planner.documents.proposal.preparation import remarks
+from planner.engine.core.baseline import start_change
 from planner.engine.schema import MigrationChoices
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.clauses import Clause

@@ -1,6 +1,6 @@
 import pytest
 
-from planner.core.plan import VERSIONS
+from planner.engine.core.plan import VERSIONS
 from planner.rules import Problem, Unknown
 from planner.rules.checks.nodes.platform import (
     edition_without_failover_clustering,

@@ -7,7 +7,7 @@ from urllib.parse import quote
 import pytest
 from django.urls import reverse
 
-from planner.core.paths import part_at, replace_at
+from planner.engine.core.paths import part_at, replace_at
 from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import example

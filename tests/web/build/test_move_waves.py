@@ -10,9 +10,9 @@ import pytest
 from django.urls import reverse
 
 from planner.change_plan import change_plan
-from planner.core.baseline import start_change
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
+from planner.engine.core.baseline import start_change
 from planner.engine.schema import MaintenanceWindow, MigrationChoices, OwnWork
 from planner.services.plans.saving import create_plan
 from planner.vmware.listed_waves import listed_waves

@@ -5,9 +5,9 @@ from django.urls import reverse
 
 from clusterwright import quick_start
 from planner.change_plan import change_plan
-from planner.core.guessed_hardware import guessed_topics
-from planner.core.stored_baseline import starts_from
 from planner.designer import planned_changes
+from planner.engine.core.guessed_hardware import guessed_topics
+from planner.engine.core.stored_baseline import starts_from
 from planner.models import Guest, Question
 from planner.recommendation import recommend
 from planner.rules import check

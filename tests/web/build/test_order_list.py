@@ -7,8 +7,8 @@ import openpyxl
 import pytest
 from django.urls import reverse
 
-from planner.core.paths import replace_at
 from planner.designer.quick_start import quick_start
+from planner.engine.core.paths import replace_at
 from planner.models import Guest
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.schema import Price

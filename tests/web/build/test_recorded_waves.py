@@ -11,7 +11,7 @@ from openpyxl import load_workbook
 
 from clusterwright import quick_start
 from planner import plan_json
-from planner.core.paths import change_part, with_value
+from planner.engine.core.paths import change_part, with_value
 from planner.engine.schema import FixedWave, MigrationChoices
 from planner.models import StepRecord
 from planner.services.clients.client_choice import ClientChange

@@ -6,7 +6,7 @@ import pytest
 from django.contrib.messages import SUCCESS, WARNING
 
 from planner.change_plan import change_plan
-from planner.core.paths import change_part
+from planner.engine.core.paths import change_part
 from planner.engine.schema import OwnTask
 from planner.services.plans.today import create_project
 from tests.change_plan.own_work import with_work

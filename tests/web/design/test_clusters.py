@@ -6,9 +6,9 @@ import pytest
 from django.urls import reverse
 
 from planner.change_plan import change_plan
-from planner.core.kept_hosts import existing_hosts, kept_hosts
-from planner.core.ownership import existing_server
-from planner.core.plan import Plan
+from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
+from planner.engine.core.ownership import existing_server
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Client
 from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm

@@ -6,7 +6,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
-from planner.core.price_list import ListedPrice
+from planner.engine.core.price_list import ListedPrice
 from planner.importers.server_list import ServerOffer
 from planner.importers.vms.inventory import Inventory, SourceUse, SourceVm
 from planner.models import ListPrice, Plan as PlanRow

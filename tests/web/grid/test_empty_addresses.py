@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.core.paths import part_at, replace_at
+from planner.engine.core.paths import part_at, replace_at
 from planner.services.plans.saving import create_plan
 from tests.support.builders import example
 from tests.support.pages import form_data, tab_url

@@ -8,7 +8,7 @@ from django.urls import reverse
 from clusterwright import quick_start
 from planner.analysis.failures import Component, simulate_failure
 from planner.analysis.recovery import recovery_groups
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.engine.schema import RecoveryGroup
 from planner.rules import check
 from planner.web.analysis.failure_outcome import _describe_quorum

@@ -9,11 +9,11 @@ import pytest
 from django.urls import reverse
 
 from planner import rules
-from planner.core.formatting import pluralize
 from planner.designer.answering import derive
 from planner.designer.questions.answers import Answers
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
+from planner.engine.core.formatting import pluralize
 from planner.engine.schema import CapacityPolicy, Certification, Storage
 from planner.models import Guest, Membership
 from planner.services.approval import request_review

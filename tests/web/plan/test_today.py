@@ -6,9 +6,9 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner import plan_json
-from planner.core.baseline import existing_device, start_change
-from planner.core.paths import with_value
-from planner.core.rename_detection import apply_renames
+from planner.engine.core.baseline import existing_device, start_change
+from planner.engine.core.paths import with_value
+from planner.engine.core.rename_detection import apply_renames
 from planner.models import Plan as PlanRow
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot

@@ -8,7 +8,7 @@ from django.urls import reverse
 from lxml import html
 
 from planner import plan_json
-from planner.core.price_list import ListedPrice
+from planner.engine.core.price_list import ListedPrice
 from planner.importers.vms.files import read_inventory
 from planner.importers.vms.inventory import SourceHost
 from planner.offers.move_costs import OFFERED

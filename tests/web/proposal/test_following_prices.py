@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from django.db import DatabaseError
 
-from planner.core.price_list import ListedPrice
+from planner.engine.core.price_list import ListedPrice
 from planner.models import OfferRevision
 from planner.models.costs import CostSheet
 from planner.offers.margin import cost_key, cost_of, marked_up

@@ -10,10 +10,10 @@ import pytest
 from django.urls import reverse
 
 from planner.change_plan import dated_tasks, dating, scheduler
-from planner.core.formatting import date
-from planner.core.paths import with_value
-from planner.core.working_days import DAY
 from planner.documents.proposal.english import migration_work
+from planner.engine.core.formatting import date
+from planner.engine.core.paths import with_value
+from planner.engine.core.working_days import DAY
 from planner.engine.schema import TaskEdit
 from planner.models import Plan as PlanRow, ShareLink
 from planner.offers.offer_json import dumps

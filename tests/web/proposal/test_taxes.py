@@ -3,7 +3,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.models import CompanyDetails
 from planner.services.company import company_of
 from planner.services.offer_defaults import new_offer

@@ -9,7 +9,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
 from planner import models
-from planner.core.limits import MAX_VMS
+from planner.engine.core.limits import MAX_VMS
 from planner.importers.vms.inventory import Inventory, SourceDisk, SourceNic, SourceVm
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot

@@ -5,7 +5,7 @@ from functools import cache
 import pytest
 
 from clusterwright import quick_start
-from planner.core.paths import change_part
+from planner.engine.core.paths import change_part
 from planner.engine.schema import VmSource
 from planner.importers.vms.physical_servers import read_physical_servers
 from planner.services.import_vms import add_physical_servers

@@ -4,7 +4,7 @@ import pytest
 from django.core.management import call_command
 from django.urls import reverse
 
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.models import Membership, Plan as PlanRow
 from planner.rules.policy_file import read_policy
 from planner.services.plans.saving import create_plan

@@ -4,8 +4,8 @@ import pytest
 from django.urls import reverse
 
 from planner.analysis.several_clusters import addresses_used_twice
-from planner.core.assumptions import assumed_places
 from planner.designer.quick_start import quick_start
+from planner.engine.core.assumptions import assumed_places
 from planner.models import Plan as PlanRow
 from planner.rules import Level, check
 from planner.services.offers.options import add_option

@@ -8,7 +8,7 @@ from django.utils import timezone
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan import change_plan
 from planner.change_plan.states import edited
-from planner.core.rename_detection import apply_renames
+from planner.engine.core.rename_detection import apply_renames
 from planner.engine.schema import OwnStep, OwnTask, StepNote, TaskEdit
 from planner.models import Plan as PlanRow, StepRecord
 from planner.services.plans.merging import ConflictChoices

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.core.paths import with_value
 from planner.designer.quick_start import quick_start
+from planner.engine.core.paths import with_value
 from planner.models import Plan as PlanRow
 from planner.rules import RULES
 from planner.services.releases import release_plan

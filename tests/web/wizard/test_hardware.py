@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.core.paths import replace_at, with_value
 from planner.designer.quick_start import quick_start
+from planner.engine.core.paths import replace_at, with_value
 from planner.engine.schema import Certification
 from planner.rules import check
 from tests.support.stored import now

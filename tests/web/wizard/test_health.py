@@ -3,11 +3,11 @@
 import pytest
 from django.urls import reverse
 
-from planner.core.baseline import start_change
-from planner.core.health import was_found_healthy, without_health
-from planner.core.paths import with_value
 from planner.documents.build_progress import step_progress
 from planner.documents.printing import build_plan_document
+from planner.engine.core.baseline import start_change
+from planner.engine.core.health import was_found_healthy, without_health
+from planner.engine.core.paths import with_value
 from planner.engine.schema import Witness
 from planner.importers.cluster_report import new_plan
 from planner.rules import check

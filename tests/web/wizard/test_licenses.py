@@ -6,10 +6,10 @@ import pytest
 
 from planner import plan_json
 from planner.analysis.capacity.owned_licenses import unlicensed_cores
-from planner.core.assumptions import is_assumed
-from planner.core.paths import change_part
 from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import quick_start
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.paths import change_part
 from planner.engine.schema import OwnedLicenses
 from tests.support.licenses import ASSURED, cluster, owning, running
 from tests.support.stored import now

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan import change_plan
-from planner.core.kept_hosts import kept_hosts
-from planner.core.ownership import added_memory_gib
 from planner.designer.quick_start import quick_start
+from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.ownership import added_memory_gib
 from planner.services.plans.today import create_project, plan_change
 from tests.support.kept_hosts import one_kept_host
 from tests.support.running import running_cluster

@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 from lxml import html
 
-from planner.core.paths import with_value
+from planner.engine.core.paths import with_value
 from planner.models import Plan as PlanRow
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.today import create_project

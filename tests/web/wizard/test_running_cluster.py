@@ -7,14 +7,14 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import resolve, reverse
 
 from planner.change_plan import change_plan
-from planner.core.assumptions import assumed_places, confirm, is_assumed
-from planner.core.baseline import start_change
-from planner.core.guessed_hardware import guessed_volumes
-from planner.core.paths import with_value
-from planner.core.rooms import has_like_rooms, mirror_array, room_routes, rooms_of
 from planner.designer.answering import with_design
 from planner.designer.planned_changes import replace_servers
 from planner.documents.proposal.english.measures import describe_scope
+from planner.engine.core.assumptions import assumed_places, confirm, is_assumed
+from planner.engine.core.baseline import start_change
+from planner.engine.core.guessed_hardware import guessed_volumes
+from planner.engine.core.paths import with_value
+from planner.engine.core.rooms import has_like_rooms, mirror_array, room_routes, rooms_of
 from planner.models import Guest, Plan as PlanRow
 from planner.offers.purchases import purchases
 from planner.recommendation import recommend, result as recommendation_result

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.core.paths import names_in
+from planner.engine.core.paths import names_in
 from planner.rules import check
 from planner.rules.finding_parts import parts_of
 from tests.support.running import running_cluster

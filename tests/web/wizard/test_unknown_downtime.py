@@ -6,9 +6,9 @@ import pytest
 from django.urls import reverse
 
 from planner.change_plan import change_plan
-from planner.core.known_hardware.processors import processor_vendor
-from planner.core.paths import with_value
 from planner.designer.planned_changes import replace_array, replace_servers
+from planner.engine.core.known_hardware.processors import processor_vendor
+from planner.engine.core.paths import with_value
 from planner.models import Guest
 from planner.services.plans.today import create_project
 from tests.change_plan.test_cleared_values import with_moved_array_cable, with_unlike_node

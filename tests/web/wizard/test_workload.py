@@ -6,10 +6,10 @@ import pytest
 from django.urls import reverse
 
 from planner import plan_json
-from planner.core.assumptions import is_assumed
-from planner.core.limits import MAX_VMS, MAX_VOLUMES
 from planner.designer.answering import derive
 from planner.designer.quick_start import quick_start
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.limits import MAX_VMS, MAX_VOLUMES
 from planner.engine.schema import CapacityPolicy, Vm, VmDisk
 from planner.models import Plan as PlanRow
 from planner.rules import check

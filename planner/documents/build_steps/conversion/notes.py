@@ -4,20 +4,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.analysis.unnamed_vms import has_invented_name
-from planner.core.assumptions import is_assumed
-from planner.core.caching import once_per_plan
-from planner.core.formatting import and_list, join_names
-from planner.core.guest_os import (
-    WINDOWS_8,
-    WINDOWS_2008,
-    Numbers,
-    is_linux,
-    parse_guest_os,
-)
-from planner.core.host_ports import vm_switches
-from planner.core.labels import version_name
-from planner.core.plan import Plan, at_least
-from planner.core.vm_origins import has_only_physical, migrated_rows, rows_of
 from planner.documents.build_steps.model import Step, once
 from planner.documents.build_steps.name_lists import MAX_NAMES, awaits_nodes
 from planner.documents.build_steps.tpm_certificates import STORE_NAME
@@ -25,6 +11,20 @@ from planner.documents.build_steps.vm_commands import (
     configure_commands,
 )
 from planner.documents.build_steps.vm_data import vms_by_unusual_setting
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.formatting import and_list, join_names
+from planner.engine.core.guest_os import (
+    WINDOWS_8,
+    WINDOWS_2008,
+    Numbers,
+    is_linux,
+    parse_guest_os,
+)
+from planner.engine.core.host_ports import vm_switches
+from planner.engine.core.labels import version_name
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.vm_origins import has_only_physical, migrated_rows, rows_of
 from planner.engine.schema import Vm
 from planner.rules.checks.vms.vms import is_too_old_for_generation_2
 from planner.vm_moves.choices import has_foreign_disks, wanted_methods

@@ -5,9 +5,6 @@ from dataclasses import replace
 
 from planner.analysis.capacity.licenses import windows_guests
 from planner.analysis.waves import is_domain_controller
-from planner.core.formatting import and_list, join_names
-from planner.core.plan import Plan, at_least
-from planner.core.vm_origins import has_only_physical, rows_of, source_vm
 from planner.documents.build_steps.conversion import tools
 from planner.documents.build_steps.conversion.notes import (
     configure,
@@ -25,6 +22,9 @@ from planner.documents.build_steps.vm_commands import (
 )
 from planner.documents.build_steps.vms import assign_gpus
 from planner.documents.content.steps import Caution
+from planner.engine.core.formatting import and_list, join_names
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.vm_origins import has_only_physical, rows_of, source_vm
 from planner.engine.schema.migration import Method
 from planner.vm_moves.choices import source_platform, wanted_methods
 from planner.vm_moves.methods import METHODS, converts_disks

@@ -7,8 +7,6 @@ Machine Manager and with Windows Admin Center.
 from collections.abc import Collection, Iterator
 
 from planner.change_plan import ChangePlan, Task
-from planner.core.plan import Plan
-from planner.core.vm_origins import has_only_physical, migrated_rows, rows_of
 from planner.documents.build_steps.conversion.notes import (
     disk_notes,
     firmware_notes,
@@ -16,6 +14,8 @@ from planner.documents.build_steps.conversion.notes import (
 )
 from planner.documents.build_steps.model import Step, once
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.core.plan import Plan
+from planner.engine.core.vm_origins import has_only_physical, migrated_rows, rows_of
 from planner.engine.schema.migration import Method
 from planner.vm_moves.choices import has_foreign_disks, wanted_methods
 

@@ -6,8 +6,6 @@ from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import Task
 from planner.change_plan.kept_hosts.tasks import COMPATIBILITY_KEY
 from planner.change_plan.kept_hosts.work import EnableCompatibility
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
 from planner.documents.build_steps import processor_mode
 from planner.documents.build_steps.command_line import Code, block, placeholder
 from planner.documents.build_steps.kept_hosts.standalone import FIND_VM
@@ -17,6 +15,8 @@ from planner.documents.build_steps.model import Step, as_unit, once
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 
 KEEP_MAC_ADDRESS = "Set-VMNetworkAdapter -VMNetworkAdapter $nic -StaticMacAddress $nic.MacAddress"
 

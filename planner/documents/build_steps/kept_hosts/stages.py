@@ -12,9 +12,6 @@ from planner.change_plan.kept_hosts.work import (
 )
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.work import AddTemporaryController, BuildCluster
-from planner.core.caching import once_per_plan
-from planner.core.kept_hosts import keeps_name
-from planner.core.plan import Plan
 from planner.documents.build_steps.kept_hosts.closing import closing_stage
 from planner.documents.build_steps.kept_hosts.compatibility import enable_compatibility
 from planner.documents.build_steps.kept_hosts.first_nodes import first_stages
@@ -32,6 +29,9 @@ from planner.documents.build_steps.model import BuildStage, Step
 from planner.documents.build_steps.move import prepare_waves, wave_procedures
 from planner.documents.build_steps.name_lists import all_names, every_node
 from planner.documents.build_steps.temporary_controller import add_temporary_controller
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.kept_hosts import keeps_name
+from planner.engine.core.plan import Plan
 
 
 def kept_host_stages(plan: Plan, change: ChangePlan) -> Iterator[BuildStage]:

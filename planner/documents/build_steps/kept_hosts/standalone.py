@@ -6,9 +6,6 @@ from dataclasses import replace
 from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import Task
 from planner.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
-from planner.core.formatting import storage_size
-from planner.core.grouping import by_key
-from planner.core.plan import Plan, at_least
 from planner.documents.build_steps import tpm_certificates as tpm
 from planner.documents.build_steps.command_line import Code, literal
 from planner.documents.build_steps.erasure import erasure_caution
@@ -20,6 +17,9 @@ from planner.documents.build_steps.temporary_controller import keep_domain_contr
 from planner.documents.build_steps.waves import access, transfer
 from planner.documents.change_steps.transition import RACK
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.core.formatting import storage_size
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import OldHost
 
 FIND_VM = "$vm = Get-VM | Where-Object { $_.Name -eq $name }"

@@ -5,9 +5,9 @@ from dataclasses import replace
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.work import BuildCluster
-from planner.core.kept_hosts import existing_hosts
-from planner.core.plan import Plan
 from planner.documents.build_steps.model import Step
+from planner.engine.core.kept_hosts import existing_hosts
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 from planner.vm_moves.choices import choices_of
 

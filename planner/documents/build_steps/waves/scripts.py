@@ -9,10 +9,10 @@ import textwrap
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from planner.core.formatting import and_list
 from planner.documents.build_steps.command_line import Value, command, placeholder
 from planner.documents.build_steps.model import Step
 from planner.documents.content.steps import QUOTED_OR_BLANK, Caution, Commands
+from planner.engine.core.formatting import and_list
 
 WIDTH = 96
 # The parameter and the type of each blank. Any other blank is text, and is named after its label.

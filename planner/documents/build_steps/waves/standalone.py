@@ -10,7 +10,6 @@ from dataclasses import replace
 from planner.analysis.placement.model import vm_instances
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.old_hosts import hosts_of, missing_answers
-from planner.core.plan import Plan
 from planner.documents.build_steps.command_line import placeholder
 from planner.documents.build_steps.model import DESK, Step, once
 from planner.documents.build_steps.waves import arrival, attached_disks, records, transfer
@@ -18,6 +17,7 @@ from planner.documents.build_steps.waves.methods import transfer_steps, uses_mov
 from planner.documents.build_steps.waves.rollback import RESUME_BACKUPS
 from planner.documents.build_steps.waves.route import Route
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.core.plan import Plan
 
 ROLL_BACK = "return-to-hosts"
 

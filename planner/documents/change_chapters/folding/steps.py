@@ -5,13 +5,13 @@ from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
-from planner.core.grouping import by_key
 from planner.documents.build_steps.model import Step, as_unit
 from planner.documents.change_chapters.folding.alignment import align
 from planner.documents.change_chapters.folding.arguments import split_command
 from planner.documents.change_chapters.folding.turns import Turn, limited, wordings
 from planner.documents.change_chapters.folding.variables import TaskVariables
 from planner.documents.content.steps import Caution, Checklist, Commands, Instruction
+from planner.engine.core.grouping import by_key
 
 ASSIGNED = re.compile(r"(?:^ *|; )\$(\w+) = ")
 ONLY_VARIABLES = re.compile(r"(?:\$[\w.]+|[ =,;])+")

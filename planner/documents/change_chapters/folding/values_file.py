@@ -5,10 +5,10 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 from itertools import count
 
-from planner.core.name_ranges import natural_sorted
 from planner.documents.build_steps.command_line import INDENT
 from planner.documents.change_chapters.folding.arguments import split_command
 from planner.documents.change_steps.blank_scopes import BlankScopes
+from planner.engine.core.name_ranges import natural_sorted
 
 PATH = r"C:\Values.ps1"
 LOAD = f". {PATH}"

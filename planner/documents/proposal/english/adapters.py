@@ -3,10 +3,10 @@
 from collections import Counter
 from collections.abc import Collection
 
-from planner.core.formatting import and_list, gbps
-from planner.core.grouping import by_key
-from planner.core.host_ports import physical_port, ports
 from planner.documents.proposal.english.words import count_with_noun
+from planner.engine.core.formatting import and_list, gbps
+from planner.engine.core.grouping import by_key
+from planner.engine.core.host_ports import physical_port, ports
 from planner.engine.schema import Nic, Node
 
 HBA_TYPES = {"fibre_channel": "Fibre Channel", "fcoe": "FCoE", "sas": "SAS", "iscsi": "iSCSI"}

@@ -2,9 +2,6 @@
 
 from planner.change_plan import ChangePlan, change_plan
 from planner.change_plan.upgrade_summary import method_statement
-from planner.core.formatting import date
-from planner.core.labels import version_name
-from planner.core.lifecycle import SUPPORT
 from planner.diagrams.cluster import DrawingOptions
 from planner.documents.content.blocks import (
     Panels,
@@ -26,6 +23,9 @@ from planner.documents.proposal.english.words import (
 )
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.core.formatting import date
+from planner.engine.core.labels import version_name
+from planner.engine.core.lifecycle import SUPPORT
 
 DRAWING_MM = 54
 TITLES = {

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from itertools import groupby
 
-from planner.core.grouping import by_key
 from planner.documents.content.blocks import (
     Block,
     Bullets,
@@ -18,6 +17,7 @@ from planner.documents.proposal.english.offered_work import TO_CHECK, offered_wo
 from planner.documents.proposal.english.replication import recovery_hosts, replication
 from planner.documents.proposal.english.words import options_named
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.core.grouping import by_key
 from planner.offers.published import OfferedTask, OfferedWork
 
 

@@ -2,8 +2,6 @@
 
 from collections.abc import Collection, Iterator, Mapping
 
-from planner.core.formatting import and_list, number, pluralize
-from planner.core.grouping import by_key
 from planner.documents.content.blocks import Text
 from planner.documents.deal.covers import listed_kind
 from planner.documents.deal.sold_goods import sold_kinds
@@ -13,6 +11,8 @@ from planner.documents.proposal.english.scope import for_options
 from planner.documents.proposal.english.words import excluding, money, options_named, sentence
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.rack_space import RackNeed, rack_need
+from planner.engine.core.formatting import and_list, number, pluralize
+from planner.engine.core.grouping import by_key
 from planner.offers.client_request import ClientRequest
 from planner.offers.lease import monthly_payment, term_total
 from planner.offers.prices import annual_total

@@ -5,10 +5,6 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from planner.analysis.failures.effects import UNNOTICED
-from planner.core.formatting import and_list, format_rounded
-from planner.core.grouping import by_key
-from planner.core.labels import system_name
-from planner.core.rooms import site_noun
 from planner.documents.content.blocks import DASH, Block, Heading, Strong, Table, TableCell, Text
 from planner.documents.proposal.english.failure_table import simulation_limits
 from planner.documents.proposal.english.failures import describe_line, describe_recovery
@@ -37,6 +33,10 @@ from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failure_lines import FailureLine
 from planner.documents.proposal.headroom import ClusterLoad, Usage
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.core.formatting import and_list, format_rounded
+from planner.engine.core.grouping import by_key
+from planner.engine.core.labels import system_name
+from planner.engine.core.rooms import site_noun
 from planner.offers.pieces import has_pool
 from planner.offers.prices import annual_total
 

@@ -2,15 +2,15 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.core.formatting import and_list, hours
-from planner.core.grouping import by_key
-from planner.core.health import summarize_faults
-from planner.core.plan import Plan
 from planner.documents.proposal.fault_outcomes import (
     allowed_repair_hours,
     fault_outcomes,
     repair_tasks,
 )
+from planner.engine.core.formatting import and_list, hours
+from planner.engine.core.grouping import by_key
+from planner.engine.core.health import summarize_faults
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Observation
 from planner.offers.published import FaultOutcome
 from planner.recommendation.headline import needs_offline_witness

@@ -3,11 +3,11 @@
 import datetime
 
 from planner.change_plan.deadlines import MissedDeadline
-from planner.core.formatting import date
-from planner.core.labels import version_name
-from planner.core.lifecycle import SUPPORT
 from planner.documents.proposal.english.words import count_with_noun
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.core.formatting import date
+from planner.engine.core.labels import version_name
+from planner.engine.core.lifecycle import SUPPORT
 
 # The last day of Extended Security Updates outside Azure, by the day on which support ended.
 LAST_EXTENDED_UPDATES = {

@@ -11,12 +11,12 @@ from planner.analysis.capacity.owned_licenses import (
 )
 from planner.change_plan import change_plan
 from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
-from planner.core.formatting import pluralize
-from planner.core.kept_hosts import existing_hosts, kept_hosts
-from planner.core.labels import system_name
-from planner.core.plan import Plan
 from planner.documents.deal.covers import is_priced
 from planner.documents.deal.kinds import WINDOWS_SERVER_CALS
+from planner.engine.core.formatting import pluralize
+from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
+from planner.engine.core.labels import system_name
+from planner.engine.core.plan import Plan
 from planner.engine.schema import OwnedLicenses
 from planner.offers.clusters import clusters_of
 from planner.offers.license_materials import license_name

@@ -3,14 +3,14 @@
 from collections.abc import Collection
 
 from planner.change_plan import change_plan
-from planner.core.baseline import retired_devices
-from planner.core.formatting import and_list
-from planner.core.labels import version_name
-from planner.core.lifecycle import versions_after
-from planner.core.plan import Plan
 from planner.documents.proposal.change_effects import ARRAYS, SERVERS
 from planner.documents.proposal.change_scope import Measure, measures
 from planner.documents.proposal.english.words import count_with_noun, number, sentence
+from planner.engine.core.baseline import retired_devices
+from planner.engine.core.formatting import and_list
+from planner.engine.core.labels import version_name
+from planner.engine.core.lifecycle import versions_after
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 
 MAX_NAMED = 5  # measures in one sentence

@@ -4,7 +4,6 @@ from collections import Counter
 from collections.abc import Iterator
 from itertools import groupby
 
-from planner.core.grouping import by_key
 from planner.documents.content.blocks import (
     Block,
     Bullets,
@@ -18,6 +17,7 @@ from planner.documents.content.blocks import (
 from planner.documents.proposal.english.offered_work import TO_CHECK, offered_work
 from planner.documents.proposal.english.words import options_named
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.core.grouping import by_key
 from planner.offers.published import OfferedTask, OfferedWork
 
 PROVISIONAL = "These waves are provisional. We will agree on their method and dates with you."

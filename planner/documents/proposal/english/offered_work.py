@@ -11,9 +11,6 @@ from planner.change_plan.kept_hosts.wording import TEST_RISK
 from planner.change_plan.leftover_data import LeftoverData
 from planner.change_plan.model import task_numbers
 from planner.change_plan.waits import planned_trials, wait_statements
-from planner.core.formatting import gib, hours
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
 from planner.documents.chapters.own_decisions import describe_omission, window_statements
 from planner.documents.proposal.dated_work import deadlines_of
 from planner.documents.proposal.english.change_downtime import client_downtime
@@ -30,6 +27,9 @@ from planner.documents.proposal.english.work_overview import work_overview
 from planner.documents.proposal.fault_outcomes import outcomes_by_kind
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.work_periods import outage_minutes
+from planner.engine.core.formatting import gib, hours
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.offers.published import OfferedTask, OfferedWork
 from planner.offers.schema import Offer
 

@@ -3,11 +3,6 @@
 from collections.abc import Iterator
 
 from planner.analysis.backup_storage import backup_tb, second_copy_tb
-from planner.core.backup import sold_protection, sold_retention, without_backup_vm
-from planner.core.formatting import join_names
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
-from planner.core.vm_origins import new_rows, new_vm_count, rows_of
 from planner.documents.content.blocks import Block, Definitions, Text
 from planner.documents.proposal.english.extra_work import (
     client_goods,
@@ -19,6 +14,11 @@ from planner.documents.proposal.english.recovery import recovery_conditions
 from planner.documents.proposal.english.replication import recovery_hosts, replication
 from planner.documents.proposal.english.words import count_with_noun, options_named
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.core.backup import sold_protection, sold_retention, without_backup_vm
+from planner.engine.core.formatting import join_names
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
+from planner.engine.core.vm_origins import new_rows, new_vm_count, rows_of
 from planner.offers.clusters import clusters_of
 from planner.offers.schema import Offer, SidePurchase
 

@@ -2,10 +2,10 @@
 
 from collections.abc import Collection, Iterator
 
-from planner.core.formatting import format_rounded, gib_to_tb, join_names, number
-from planner.core.grouping import by_key
-from planner.core.labels import choices
 from planner.documents.proposal.english.words import storage_size
+from planner.engine.core.formatting import format_rounded, gib_to_tb, join_names, number
+from planner.engine.core.grouping import by_key
+from planner.engine.core.labels import choices
 from planner.offers.licenses import DESKTOPS, is_pack
 from planner.offers.open_prices import OpenPrice
 from planner.offers.schema import Offer, Piece

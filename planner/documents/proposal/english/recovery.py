@@ -1,8 +1,8 @@
 """Proposal text on disaster recovery that depends on more than the cluster being sold."""
 
 from planner.analysis.recovery import GroupRecovery, duration, recovery_groups
-from planner.core.formatting import and_list
-from planner.core.plan import Plan
+from planner.engine.core.formatting import and_list
+from planner.engine.core.plan import Plan
 from planner.offers.clusters import clusters_of
 
 METHODS = {

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.core.name_ranges import abbreviate_names
-from planner.core.plan import Plan
 from planner.documents.content.blocks import Block, Heading, Strong, Table, TableCell, Text
 from planner.documents.proposal.english.words import sentence, vms
 from planner.documents.proposal.migration_issues import migration_issues
+from planner.engine.core.name_ranges import abbreviate_names
+from planner.engine.core.plan import Plan
 from planner.offers.published import OfferedIssue
 from planner.vm_moves.obstacles import BLOCKED
 

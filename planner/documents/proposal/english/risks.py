@@ -1,9 +1,9 @@
 """Names each of a design's risks for a buyer, and words the common ones as consequences."""
 
-from planner.core.formatting import and_list
 from planner.documents.proposal.english.change_effects import CHANGES
 from planner.documents.proposal.english.words import count_with_noun, sentence
 from planner.documents.proposal.facts import Facts
+from planner.engine.core.formatting import and_list
 from planner.rules import Level
 
 SLOWER = "VMs may run more slowly while a server is down"

@@ -1,7 +1,7 @@
 """What a cluster needs, beyond the hardware that is sold, to survive the loss of a site."""
 
 from planner.analysis.failures.room_conditions import survival_conditions
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 
 
 def site_proviso(*plans: Plan) -> str:

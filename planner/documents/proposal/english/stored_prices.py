@@ -3,10 +3,10 @@
 import re
 from functools import lru_cache
 
-from planner.core.formatting import format_rounded, gib_to_tb
-from planner.core.labels import choices
 from planner.documents.proposal.english.pieces import NO_QUANTITY, price_name
 from planner.documents.proposal.english.words import GIB_IN_A_TIB
+from planner.engine.core.formatting import format_rounded, gib_to_tb
+from planner.engine.core.labels import choices
 from planner.engine.former_wording.price_names import FORMER_WORDING
 from planner.offers.schema import Piece
 

@@ -14,12 +14,12 @@ from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.timetable import date_range
 from planner.change_plan.upgrade_summary import describe_rounds
 from planner.change_plan.work import BuildCluster, Kind, RetireHosts, VisitNode
-from planner.core.formatting import MONTHS, and_list, clock_time, date, hours
-from planner.core.grouping import by_key
-from planner.core.maintenance_window import WEEKDAYS
 from planner.documents.content.document import NO_BREAK
 from planner.documents.proposal.english.words import count_with_noun, sentence, vms
 from planner.documents.proposal.work_periods import Tasks, outage_minutes, outages
+from planner.engine.core.formatting import MONTHS, and_list, clock_time, date, hours
+from planner.engine.core.grouping import by_key
+from planner.engine.core.maintenance_window import WEEKDAYS
 from planner.offers.schema import Offer
 
 OVERRUN = "Exceeds the window"

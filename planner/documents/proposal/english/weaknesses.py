@@ -1,6 +1,5 @@
 """Names the worst of today's outages that a change ends."""
 
-from planner.core.rooms import site_noun
 from planner.documents.proposal.change_effects import (
     FailureChange,
     Impact,
@@ -8,6 +7,7 @@ from planner.documents.proposal.change_effects import (
 )
 from planner.documents.proposal.english.change_effects import EVENTS
 from planner.documents.proposal.facts import Facts
+from planner.engine.core.rooms import site_noun
 
 CONSEQUENCES = {  # the strongest reason to act comes first
     Impact.ALL_STOP: "{vms} can stop",

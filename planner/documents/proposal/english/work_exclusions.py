@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.core.formatting import and_list, hours
 from planner.documents.proposal.dated_work import OptionWork, deadlines_of
 from planner.documents.proposal.english.scope import exclusion_unless_covered
 from planner.documents.proposal.english.words import sentence
 from planner.documents.proposal.fault_outcomes import allowed_repair_hours
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.core.formatting import and_list, hours
 from planner.offers.published import OfferedIssue
 
 RENEWAL = "Renewal of your VMware subscription"

@@ -6,7 +6,6 @@ from collections.abc import Iterator, Sequence
 from planner.change_plan import ChangePlan
 from planner.change_plan.domain_outages import domain_condition
 from planner.change_plan.durations import unattended_minutes
-from planner.core.formatting import and_list, date
 from planner.documents.proposal.dated_work import OptionWork
 from planner.documents.proposal.english.scope import client_hardware
 from planner.documents.proposal.english.task_phrases import (
@@ -21,6 +20,7 @@ from planner.documents.proposal.english.work_exclusions import work_of_others
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.visits import after_hours_days, visits_for
 from planner.documents.proposal.work_periods import Tasks, outages, work_periods
+from planner.engine.core.formatting import and_list, date
 from planner.offers.prices import sums
 from planner.offers.published import OfferedIssue, OfferedPeriod, WorkOverview
 from planner.offers.schema import Offer

@@ -1,6 +1,6 @@
 """Checks the states of the nodes, the witness, the cluster name and the networks."""
 
-from planner.core.paths import path
+from planner.engine.core.paths import path
 from planner.importers.cluster_report.health.states import (
     INTERFACE_DOWN,
     NETWORK_DOWN,

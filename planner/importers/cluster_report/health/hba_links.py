@@ -1,6 +1,6 @@
 """Checks the links of the Fibre Channel ports, and tells spare ports from failed ones."""
 
-from planner.core.paths import path
+from planner.engine.core.paths import path
 from planner.importers.cluster_report.health.multipath import MIN_REDUNDANT_PATHS
 from planner.importers.cluster_report.health.states import PORT_DOWN, report_state
 from planner.importers.cluster_report.reading import Part, Reading, RemarkKind

@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from planner.core.paths import path
+from planner.engine.core.paths import path
 from planner.importers.cluster_report.health.states import report_state
 from planner.importers.cluster_report.iscsi_targets import count_routes
 from planner.importers.cluster_report.reading import Reading, RemarkKind

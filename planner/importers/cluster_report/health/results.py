@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.core.paths import find_value, names_in
-from planner.core.plan import Plan
+from planner.engine.core.paths import find_value, names_in
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Observation
 from planner.engine.schema.health import FaultKind
 

@@ -1,8 +1,8 @@
 """Checks that each node has its iSCSI sessions, and will have them again after a restart."""
 
-from planner.core.assumptions import is_assumed
-from planner.core.grouping import by_key
-from planner.core.paths import path
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import path
 from planner.importers.cluster_report.iscsi_targets import Connection, count_routes
 from planner.importers.cluster_report.reading import Part, Reading, RemarkKind
 

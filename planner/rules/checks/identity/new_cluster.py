@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from planner.analysis.new_cluster import clashes, is_new_cluster
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.rules.base import Level, Problem, rule
 from planner.rules.facts import source
 

@@ -15,11 +15,11 @@ from planner.analysis.network_atc import (
     with_network_atc,
 )
 from planner.analysis.new_cluster import upgraded_from
-from planner.core.formatting import and_list, join_names, pluralize
-from planner.core.host_ports import host_networks, is_direct, uses_weights
-from planner.core.labels import version_name
-from planner.core.paths import path
-from planner.core.plan import Plan, at_least
+from planner.engine.core.formatting import and_list, join_names, pluralize
+from planner.engine.core.host_ports import host_networks, is_direct, uses_weights
+from planner.engine.core.labels import version_name
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Nic, Node
 from planner.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.rules.facts import source

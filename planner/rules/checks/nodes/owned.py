@@ -6,8 +6,8 @@ could reveal, which decides whether the verdict has to wait for it.
 
 from collections.abc import Iterator
 
-from planner.core.guessed_hardware import Topic, guessed_hardware
-from planner.core.plan import Plan
+from planner.engine.core.guessed_hardware import Topic, guessed_hardware
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, StorageArray, Switch
 from planner.rules.base import Level, Unknown, rule
 from planner.rules.facts import source

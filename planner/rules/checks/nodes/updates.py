@@ -7,11 +7,11 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from planner.core.formatting import join_names
-from planner.core.grouping import by_key
-from planner.core.paths import path
-from planner.core.plan import Plan
-from planner.core.update_level import Update, parse_update_level
+from planner.engine.core.formatting import join_names
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
+from planner.engine.core.update_level import Update, parse_update_level
 from planner.engine.schema import Node
 from planner.engine.schema.fields import Version
 from planner.rules.base import Level, Problem, Unknown, rule, since

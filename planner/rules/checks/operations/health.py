@@ -5,10 +5,17 @@ A rule applies only if its fault was seen. It never passes, because a state may 
 
 from collections.abc import Iterator
 
-from planner.core.health import KINDS, MINOR_KINDS, TEXTS, current_faults, describe_fault, is_minor
-from planner.core.labels import choices
-from planner.core.paths import find_part
-from planner.core.plan import Plan
+from planner.engine.core.health import (
+    KINDS,
+    MINOR_KINDS,
+    TEXTS,
+    current_faults,
+    describe_fault,
+    is_minor,
+)
+from planner.engine.core.labels import choices
+from planner.engine.core.paths import find_part
+from planner.engine.core.plan import Plan
 from planner.engine.schema.health import FaultKind
 from planner.rules.base import Level, Problem, rule
 from planner.rules.facts import source

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from planner.analysis.virtualization_mode import conditions
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.rules.base import Level, Problem, Unknown, rule
 from planner.rules.facts import source
 

@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 
 from planner.analysis.recovery import GroupRecovery, duration, recovery_groups, slow_links
-from planner.core.applications import Application, applications_of
-from planner.core.formatting import format_rounded, join_names, pluralize
-from planner.core.labels import choices, version_name
-from planner.core.paths import path
-from planner.core.plan import Plan, at_least
-from planner.core.rooms import node_sites
-from planner.core.vms import volumes_of
+from planner.engine.core.applications import Application, applications_of
+from planner.engine.core.formatting import format_rounded, join_names, pluralize
+from planner.engine.core.labels import choices, version_name
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.rooms import node_sites
+from planner.engine.core.vms import volumes_of
 from planner.engine.schema import Vm
 from planner.engine.schema.fields import same_name
 from planner.rules.base import Level, Problem, Unknown, rule, until

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from planner.analysis.requirements import Answer, answer_requirement
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.rules.base import Level, Problem, Unknown, rule
 from planner.rules.facts import source
 

@@ -4,9 +4,9 @@ from collections.abc import Iterator
 
 from planner.analysis.connections.array_cables import ArrayCable
 from planner.analysis.connections.storage_paths import array_cables
-from planner.core.formatting import join_names, pluralize
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
+from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.rules.base import Level, Problem, Unknown, array_subject, rule
 from planner.rules.facts import source
 

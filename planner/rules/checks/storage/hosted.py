@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.core.formatting import join_names
-from planner.core.hosted_arrays import host_of, hosted_arrays, mirror_networks
-from planner.core.paths import path
-from planner.core.plan import Plan
+from planner.engine.core.formatting import join_names
+from planner.engine.core.hosted_arrays import host_of, hosted_arrays, mirror_networks
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
 from planner.rules.base import Level, Problem, Unknown, array_subject, rule
 from planner.rules.facts import source
 

@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 
 from planner.analysis.connections.storage_paths import cabled_paths, independent_ports
-from planner.core.array_types import is_equallogic_or_nimble
-from planner.core.assumptions import is_assumed
-from planner.core.formatting import join_names
-from planner.core.paths import path
-from planner.core.plan import Plan
-from planner.core.standby import standby_ports, with_expected_standby
+from planner.engine.core.array_types import is_equallogic_or_nimble
+from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.formatting import join_names
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
+from planner.engine.core.standby import standby_ports, with_expected_standby
 from planner.rules.base import Level, Problem, Unknown, array_subject, rule
 from planner.rules.facts import source
 

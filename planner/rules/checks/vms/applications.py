@@ -8,11 +8,11 @@ from collections.abc import Iterator
 
 from planner.analysis.capacity.processors import processors_with_nodes_down
 from planner.analysis.failures.volume_state import array_of_volume
-from planner.core.applications import APPLICATIONS, applications, vms_by_application
-from planner.core.formatting import join_names, pluralize
-from planner.core.host_devices import has_assigned_device, uses_gpu_partition
-from planner.core.plan import Plan
-from planner.core.vms import (
+from planner.engine.core.applications import APPLICATIONS, applications, vms_by_application
+from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.host_devices import has_assigned_device, uses_gpu_partition
+from planner.engine.core.plan import Plan
+from planner.engine.core.vms import (
     VHD_SET,
     clustered_load,
     disks_by_format,

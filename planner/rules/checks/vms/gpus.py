@@ -3,12 +3,12 @@
 import re
 from collections.abc import Iterator
 
-from planner.core.formatting import join_names, pluralize
-from planner.core.guest_os import WINDOWS_10, WINDOWS_2019, Family, Numbers, parse_guest_os
-from planner.core.host_devices import has_gpu, uses_gpu_partition, vms_with_gpu
-from planner.core.labels import system_name
-from planner.core.paths import path
-from planner.core.plan import Plan, at_least
+from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.guest_os import WINDOWS_10, WINDOWS_2019, Family, Numbers, parse_guest_os
+from planner.engine.core.host_devices import has_gpu, uses_gpu_partition, vms_with_gpu
+from planner.engine.core.labels import system_name
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Node, Vm
 from planner.rules.base import Level, Problem, Unknown, rule, since, vm_subject
 from planner.rules.facts import source

@@ -11,15 +11,15 @@ from planner.analysis.quorum.fault_tolerance import (
     successive_failures,
 )
 from planner.analysis.quorum.votes import VoteTable, vote_table
-from planner.core.formatting import choice
-from planner.core.grouping import by_key
-from planner.core.plan import Plan
 from planner.documents.chapters.quorum import (
     quorum_outcomes,
     vote_failures,
     vote_tables,
 )
 from planner.documents.content.blocks import Table, TableCell
+from planner.engine.core.formatting import choice
+from planner.engine.core.grouping import by_key
+from planner.engine.core.plan import Plan
 from planner.web.design.summaries.parts import (
     NOT_KNOWN,
     Figure,

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from planner.core.plan import Plan
+from planner.engine.core.plan import Plan
 from planner.web.design.summaries.parts import (
     NOT_KNOWN,
     Figure,

@@ -7,7 +7,11 @@ from planner.analysis.capacity.array_space import array_spaces
 from planner.analysis.capacity.storage_pool import drive_roles, pool_drives, pool_space
 from planner.analysis.capacity.usable_storage import pool_usable_gib, usable_storage_gib
 from planner.analysis.capacity.volume_space import VolumeSpace, unplaced_spaces, volume_spaces
-from planner.core.formatting import (
+from planner.documents.chapters import iscsi_sessions
+from planner.documents.chapters.configuration import Setting, node_settings, tidy
+from planner.documents.chapters.storage import POOL, array_name
+from planner.documents.chapters.storage_sizing import pool_table
+from planner.engine.core.formatting import (
     TIMES,
     and_list,
     choice,
@@ -17,12 +21,8 @@ from planner.core.formatting import (
     tb,
     windows_size,
 )
-from planner.core.guessed_hardware import has_guessed_volumes
-from planner.core.plan import Plan
-from planner.documents.chapters import iscsi_sessions
-from planner.documents.chapters.configuration import Setting, node_settings, tidy
-from planner.documents.chapters.storage import POOL, array_name
-from planner.documents.chapters.storage_sizing import pool_table
+from planner.engine.core.guessed_hardware import has_guessed_volumes
+from planner.engine.core.plan import Plan
 from planner.engine.schema import Drive, Node, Volume
 from planner.web.design.summaries.parts import (
     NOT_KNOWN,

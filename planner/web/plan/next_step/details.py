@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.core.formatting import join_names, pluralize
+from planner.engine.core.formatting import join_names, pluralize
 from planner.rules import Report
 from planner.web.plan.next_step.step import NextStep
 
