@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.schema.fields import printable_text
 from planner.importers.column_headers import plain_header

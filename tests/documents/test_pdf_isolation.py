@@ -18,8 +18,9 @@ from pathlib import Path
 import pikepdf
 import pytest
 
-from planner import plan_json, sandbox
-from planner.sandbox import ROOT
+from planner import plan_json
+from planner.engine import sandbox
+from planner.engine.sandbox import ROOT
 from tests.documents.conftest import example
 from tests.documents.hostile import MARKUP, filled
 from tests.documents.marked import painted

@@ -13,7 +13,7 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_html, team_style
 from planner.documents.pdf.process import render
 from planner.documents.printing import build_plan_document
-from planner.sandbox import ROOT
+from planner.engine.sandbox import ROOT
 from tests.documents.conftest import INFO, ISSUED, example
 
 DRAWN = """

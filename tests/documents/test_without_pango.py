@@ -4,7 +4,7 @@ import os
 import subprocess
 import sys
 
-from planner import sandbox
+from planner.engine import sandbox
 
 # Makes every attempt to load a Pango library fail, as on a computer that has none.
 WITHOUT_PANGO = """

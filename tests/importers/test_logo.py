@@ -7,7 +7,7 @@ import zlib
 import pytest
 from PIL import Image
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.engine.core.branding import LOGO_MAX_BYTES
 from planner.importers import logo
 from planner.importers.logo import NotALogoError, logo_from_image

@@ -12,7 +12,7 @@ import re
 import pytest
 from django.http import QueryDict
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.engine.core.faults import InputError
 from planner.importers.application_list import read_applications
 from planner.importers.hardware_list import read_hardware

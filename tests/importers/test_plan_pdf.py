@@ -4,7 +4,7 @@ import zlib
 import pikepdf
 import pytest
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.importers import plan_pdf
 from planner.importers.plan_pdf import MAX_BYTES, NotAPlanFile, plan_from_pdf
 

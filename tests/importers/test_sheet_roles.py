@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner import sandbox
+from planner.engine import sandbox
 from tests.importers.test_vm_archives import as_csv
 from tests.importers.test_vm_exports import VINFO, read
 from tests.importers.test_vm_sheets import DISKS, HEADERS, HOSTS, VMS, WITH_DISKS, imported

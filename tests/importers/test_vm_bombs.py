@@ -6,9 +6,9 @@ import subprocess
 import sys
 import zipfile
 
+from planner.engine.sandbox import ROOT
 from planner.importers.vms.files import read_inventory
 from planner.importers.vms.workbook import ENCRYPTED, OLE
-from planner.sandbox import ROOT
 from tests.support.workbooks import HEAD, MAIN, packed, sheet, workbook
 
 ROWS = [["VM", "Powerstate", "CPUs", "Memory"], ["WEB01", "poweredOn", 4, 8192]]

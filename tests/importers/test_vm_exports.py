@@ -8,7 +8,7 @@ from unittest.mock import patch
 
 import pytest
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.importers import error_messages
 from planner.importers.vms import reader
 from planner.importers.vms.files import MissingColumnsError, read_inventory

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.importers.left_out import IS_HEADER_ROW, IS_NAMELESS, IS_ONLY_A_NAME, IS_TOTAL
 from planner.importers.vms.merge import merge_inventory
 from planner.importers.vms.rvtools_vms import IS_SECONDARY

@@ -6,7 +6,7 @@ import openpyxl
 import pytest
 import xlwt
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.importers.vms.workbook import read_sheets
 
 FORMATS = ["General", "0.0%", '"USD" #,##0', "[$$-1009]#,##0.00"]

@@ -11,8 +11,9 @@ import sys
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 
-from planner import cli, sandbox
+from planner import cli
 from planner.cli.output import UNUSABLE
+from planner.engine import sandbox
 from planner.paths import PACKAGE
 from tests.support.builders import EXAMPLES
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from planner import sandbox
+from planner.engine import sandbox
 
 BODIES = {
     "echo": "return request.upper()",

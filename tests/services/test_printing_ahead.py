@@ -7,7 +7,7 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.models import Export
 from planner.models.documents import document_storage
 from planner.services import jobs, worker

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from planner import plan_json, sandbox
+from planner import plan_json
+from planner.engine import sandbox
 from planner.validation.report import (
     MessageLevel,
     ReportedNode,

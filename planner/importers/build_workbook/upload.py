@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.importers.columns import short_line
 from planner.importers.sheets import LIMITS
 from planner.importers.text_tables import unescape_formula

@@ -6,7 +6,7 @@ import zipfile
 import zlib
 from pathlib import PurePosixPath
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.importers import error_messages
 from planner.importers.vms.workbook import ZIP, ZIP_ENCRYPTED, check_unpacked_size
 

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.engine.core.formatting import join_names
 from planner.importers import error_messages
 from planner.importers.columns import SourceTable, text_at

@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Sequence
 from pathlib import PurePosixPath
 
-from planner import sandbox
+from planner.engine import sandbox
 from planner.importers import error_messages
 from planner.importers.text_tables import MAX_ROWS, TooManyRowsError, read_text_table
 from planner.importers.vms import rvtools
