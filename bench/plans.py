@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from pathlib import Path
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Interface, Node, Vm
 

@@ -15,7 +15,6 @@ from pathlib import Path
 import django
 
 import clusterwright
-from planner import plan_json
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.design import as_entered, design
 from planner.designer.followed import describe_followed
@@ -25,6 +24,7 @@ from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_html
 from planner.documents.proposal import preparation
+from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.rules import check
 from tests.support.builders import EXAMPLES, example

@@ -24,7 +24,7 @@ from ipaddress import ip_address
 from statistics import median, quantiles
 
 from bench.plans import EXAMPLE, plan_of
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Network, Vm, VmNic
 from planner.rules import RULES, check

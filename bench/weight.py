@@ -22,7 +22,7 @@ from playwright.sync_api import Browser, BrowserContext, Page, sync_playwright
 
 from bench.browser import ARGUMENTS, WAIT_S, chromium, run_temporary_server, set_up
 from bench.plans import plan_of
-from planner import plan_json
+from planner.engine import plan_json
 
 SIZES = ((2, 12), (16, 200))
 STEPS = (

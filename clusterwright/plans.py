@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from clusterwright.arguments import require_mapping, require_number, require_plan
 from clusterwright.files import FilePath, path_of, read_content, write_if_requested
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.faults import ArgumentError
 from planner.engine.core.plan import Plan
 

@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 from clusterwright import quick_start
-from planner import plan_json
 from planner.designer.answering import answers_of, change_answers
+from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.importers.vms.files import read_inventory
 from planner.models import Plan as PlanRow, Team, User

@@ -8,11 +8,10 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from planner import plan_json
 from planner.as_built.comparison import OtherClusterError, compare_with_cluster, take_over
 from planner.as_built.history import with_history
 from planner.as_built.results import AsBuilt, ChangedValue
-from planner.engine import sandbox
+from planner.engine import plan_json, sandbox
 from planner.engine.core.plan import Plan
 from planner.importers.cluster_report import (
     ClusterReport,

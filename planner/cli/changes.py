@@ -5,10 +5,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 import clusterwright
-from planner import plan_json
 from planner.cli.files import UnusableError, errors_about, read_plan, write_output
 from planner.cli.options import add_format_option, add_plan_argument
 from planner.cli.output import OK, print_json, print_lines
+from planner.engine import plan_json
 from planner.engine.core.formatting import pluralize
 from planner.engine.schema.fields import normalize_date
 

@@ -9,7 +9,6 @@ import sys
 from collections.abc import Iterator, Sequence
 
 from clusterwright.dates import day_of
-from planner import plan_json
 from planner.as_built import (
     NOT_VISIBLE,
     AsBuilt,
@@ -20,6 +19,7 @@ from planner.as_built import (
 )
 from planner.cli.files import UnusableError, errors_about, read_bytes, read_plan, write_output
 from planner.cli.options import add_format_option
+from planner.engine import plan_json
 from planner.engine.core.formatting import LEVEL_WORDS
 from planner.engine.core.plan import Plan
 from planner.engine.schema.fields import normalize_date

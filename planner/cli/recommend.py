@@ -6,12 +6,12 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 import clusterwright
-from planner import plan_json
 from planner.cli import server
 from planner.cli.check import SERVER_POLICY, add_policy_option, policy_in
 from planner.cli.files import UnusableError, is_stored, read_plan, write_output
 from planner.cli.options import add_format_option, add_plan_argument
 from planner.cli.output import OK, print_json, print_lines
+from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 
 PRECAUTIONS = (

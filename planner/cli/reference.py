@@ -4,10 +4,10 @@ import argparse
 import json
 import sys
 
-from planner import plan_json
 from planner.cli.fact_coverage import as_markdown
 from planner.cli.options import add_format_option
 from planner.cli.output import OK, print_json, print_lines
+from planner.engine import plan_json
 from planner.engine.core.labels import version_name
 from planner.rules import RULES, pack_version
 from planner.rules.catalogue import catalogue

@@ -13,9 +13,9 @@ from planner.engine.core import sections
 from planner.engine.core.caching import cache_for_process
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import field_annotations
+from planner.engine.plan_json import part_from_text
 from planner.engine.schema import Node
 from planner.engine.schema.field_info import STRICT
-from planner.plan_json import part_from_text
 
 MAX_CACHED_PLANS = 4  # per process: those that people are editing
 ContentKey = tuple[str, ...]

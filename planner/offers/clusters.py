@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, fields
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 
 

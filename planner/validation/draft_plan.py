@@ -11,8 +11,7 @@ from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from contextlib import suppress
 
-from planner import plan_json
-from planner.engine import sandbox
+from planner.engine import plan_json, sandbox
 from planner.engine.core.formatting import join_names
 from planner.engine.core.known_hardware.processors import find_processor
 from planner.engine.core.labels import VERSION_WORDS

@@ -16,10 +16,10 @@ from django.utils.safestring import SafeString
 from django.views.decorators.cache import cache_control
 from django.views.decorators.http import etag, require_safe
 
-from planner import plan_json
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_context
 from planner.documents.printing import build_plan_document
+from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.paths import PACKAGE
 from planner.web.document_style import style_address

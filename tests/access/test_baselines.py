@@ -10,8 +10,8 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner import plan_json
 from planner.documents.build_zip import build_zip
+from planner.engine import plan_json
 from planner.engine.core.baseline import start_change
 from planner.engine.schema import AcceptedFinding, Client
 from planner.importers.plan_pdf import plan_from_pdf

@@ -15,7 +15,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client as Web
 from django.urls import reverse
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.schema import Client
 from planner.models import ClientRetention, Guest, Invitation, Plan as PlanRow, Revision
 from planner.offers.schema import Offer

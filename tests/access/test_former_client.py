@@ -6,7 +6,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.paths import with_value
 from planner.engine.schema import Client
 from planner.importers.vms.files import read_inventory

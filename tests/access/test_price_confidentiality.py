@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.models import LibraryEntry, Plan as PlanRow
 from planner.offers.schema import Price
 from planner.services.offer_defaults import new_offer

@@ -10,7 +10,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.schema import Client, Requirement
 from planner.models import Guest, Membership, Plan as PlanRow
 from planner.services.api_tokens import create_token

@@ -7,9 +7,9 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner import plan_json
 from planner.designer.questions.backup import SuppliedBackup
 from planner.documents.printing import build_plan_document
+from planner.engine import plan_json
 from planner.engine.schema import Software
 from planner.offers.client_request import ClientRequest
 from planner.offers.sold_materials import NOT_ORDERED, NOT_SOLD

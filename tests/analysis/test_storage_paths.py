@@ -3,7 +3,6 @@
 import pytest
 
 from bench.plans import plan_of
-from planner import plan_json
 from planner.analysis.connections.storage_paths import (
     independent_ports,
     network_of,
@@ -11,6 +10,7 @@ from planner.analysis.connections.storage_paths import (
     paths_to,
     storage_ports,
 )
+from planner.engine import plan_json
 from planner.engine.schema import ArrayPort, NicTeam
 from tests.support.builders import (
     EXAMPLES,

@@ -4,7 +4,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.models import QuestionLink, ShareLink, User
 from planner.services.plans.saving import create_plan, save_plan
 from tests.browser.conftest import sign_in

@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import expect
 
 from bench.entry import FIRST, Hand, create_plan, two_options
-from planner import plan_json
+from planner.engine import plan_json
 from planner.models import Plan as PlanRow
 from planner.services import jobs, worker
 from tests.browser.conftest import barriers, in_both_modes, sign_in, violations

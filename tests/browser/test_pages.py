@@ -4,7 +4,7 @@ from dataclasses import replace
 import pytest
 from playwright.sync_api import expect
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.rules import check
 from planner.services.plans.saving import create_plan

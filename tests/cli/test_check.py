@@ -6,10 +6,11 @@ from dataclasses import replace
 import jsonschema
 import pytest
 
-from planner import cli, plan_json
+from planner import cli
 from planner.cli.findings_text import finding_lines, read_finding
 from planner.documents.chapters.cover import cover
 from planner.documents.content.document_info import DocumentInfo
+from planner.engine import plan_json
 from planner.engine.schema import AcceptedFinding
 from planner.rules import check
 from planner.rules.problems import problems

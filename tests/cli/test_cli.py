@@ -7,7 +7,8 @@ from pathlib import Path
 import pypdf
 import pytest
 
-from planner import cli, models, plan_json
+from planner import cli, models
+from planner.engine import plan_json
 from planner.rules import RULES
 from planner.validation.draft_plan import MISSING
 from tests.support.builders import EXAMPLES, example

@@ -9,9 +9,10 @@ from typing import NamedTuple
 import pytest
 
 import clusterwright
-from planner import cli, plan_json
+from planner import cli
 from planner.cli.parser import build_parser
 from planner.documents.pdf import process
+from planner.engine import plan_json
 from tests.project.test_repository import ROOT
 from tests.support.builders import EXAMPLES
 

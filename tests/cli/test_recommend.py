@@ -5,7 +5,8 @@ import json
 import pytest
 
 import clusterwright
-from planner import cli, plan_json
+from planner import cli
+from planner.engine import plan_json
 from tests.recommendation.designs import drawn_design, faults
 from tests.support.cluster_reports import report_bytes
 from tests.support.running import running_cluster

@@ -16,10 +16,10 @@ from django.core import serializers
 from django.core.management.color import no_style
 from django.db import connection
 
-from planner import plan_json
 from planner.change_plan import dated_tasks
 from planner.change_plan.new_cluster.wave_editing import with_vms_moved
 from planner.designer.quick_start import quick_start
+from planner.engine import plan_json
 from planner.engine.core.paths import change_part
 from planner.engine.schema import Application, MaintenanceWindow, MigrationChoices
 from planner.models import Plan as PlanRow, Revision, User

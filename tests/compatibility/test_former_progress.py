@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner import plan_json
 from planner.documents.build_progress import (
     ONCE,
     Task,
@@ -16,6 +15,7 @@ from planner.documents.build_progress import (
 )
 from planner.documents.chapters.build_record import build_record
 from planner.documents.content.document_info import Attempt
+from planner.engine import plan_json
 from planner.engine.former_wording.released_titles import key_of_released_title
 from planner.importers.build_record import read_record
 from planner.services import build_records

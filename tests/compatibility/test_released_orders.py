@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.rename_detection import apply_renames
 from planner.offers.pieces import priced_quantities
 from planner.offers.schema import Piece

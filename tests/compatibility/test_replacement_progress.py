@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from planner import plan_json
 from planner.documents.build_progress import acceptance_progress, earlier_attempts, step_progress
 from planner.documents.content.document_info import Attempt
+from planner.engine import plan_json
 from planner.engine.core.paths import with_value
 from tests.change_plan.test_new_cluster import with_new_array
 

@@ -16,7 +16,7 @@ from uuid import UUID
 import pytest
 from hypothesis import strategies as st
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.plan import VERSIONS
 from planner.engine.core.references import reference_faults
 from planner.engine.core.structure import KEYS

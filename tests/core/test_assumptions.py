@@ -3,7 +3,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.assumptions import assumed_places, confirm, confirm_edited
 from planner.engine.core.plan import Plan
 from planner.engine.core.rename_detection import apply_renames

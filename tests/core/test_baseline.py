@@ -3,7 +3,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.baseline import (
     existing_device,
     renamed_baseline,

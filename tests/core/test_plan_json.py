@@ -5,7 +5,7 @@ import jsonschema
 import pytest
 from hypothesis import given, settings, strategies as st
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.labels import FIELDS, choices
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import field_annotations, part_of

@@ -7,7 +7,6 @@ from itertools import count
 import pytest
 
 from clusterwright import fail
-from planner import plan_json
 from planner.analysis.connections.cables import cables
 from planner.analysis.connections.racks import racks
 from planner.analysis.fault_domains import fault_domains
@@ -16,6 +15,7 @@ from planner.analysis.quorum.sites import site_topology
 from planner.diagrams.cluster import DrawingOptions, draw_cluster, standalone_svg
 from planner.documents.build_plan import build_plan
 from planner.documents.netbox.mapping import netbox_objects
+from planner.engine import plan_json
 from planner.engine.core.references import reference_faults
 from planner.engine.core.renaming import canonical
 from planner.engine.schema import SiteLink

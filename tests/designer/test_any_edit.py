@@ -10,7 +10,6 @@ from typing import NamedTuple
 
 import pytest
 
-from planner import plan_json
 from planner.designer.answering import answers_of, change_answers, replaces_entered_values
 from planner.designer.design import as_entered, design
 from planner.designer.followed import describe_followed
@@ -21,6 +20,7 @@ from planner.designer.questions.room_limits import storage_obstacle
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.storage import storage_types
 from planner.designer.stages.vms import vm_row
+from planner.engine import plan_json
 from planner.engine.core.assumptions import (
     assumed_fields,
     assumed_places,

@@ -5,7 +5,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner import plan_json
 from planner.designer.answering import answers_of, change_answers, derive
 from planner.designer.design import STAGES
 from planner.designer.edit import Edit
@@ -14,6 +13,7 @@ from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import quick_start
 from planner.designer.stage import run_stages
 from planner.designer.stages.vms import vm_row
+from planner.engine import plan_json
 from planner.engine.core.assumptions import assumed_places, confirm, confirm_edited
 from planner.engine.core.references import reference_faults
 from planner.engine.core.renaming import rename_own_nics, rename_references

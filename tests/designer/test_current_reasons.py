@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner import plan_json
 from planner.designer.answering import derive
 from planner.designer.assumptions import with_current_reasons
 from planner.designer.current_reasons import CONDITIONS, current_reason
 from planner.designer.decision_reasons import DECISION_TEXTS
 from planner.designer.reasons import REASONS, SAN_KEPT
 from planner.designer.topics import assumed_topics
+from planner.engine import plan_json
 from planner.engine.former_wording.reasons import SENTENCES
 from planner.engine.schema import Assumption
 from tests.sizing.answer_sets import THREE_NODES

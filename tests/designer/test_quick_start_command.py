@@ -1,6 +1,7 @@
 import json
 
-from planner import cli, plan_json
+from planner import cli
+from planner.engine import plan_json
 from tests.sizing.answer_sets import SETS
 
 

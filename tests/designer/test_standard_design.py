@@ -4,14 +4,13 @@ from dataclasses import fields, replace
 
 import pytest
 
-from planner import plan_json
 from planner.designer.answering import answers_of, change_answers, derive, suggest_again
 from planner.designer.generic_names import is_generic
 from planner.designer.questions.answers import default_answers
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
 from planner.designer.standard_design import KEPT, standard_design
-from planner.engine import schema
+from planner.engine import plan_json, schema
 from planner.engine.core.paths import parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.standby import standby_ports

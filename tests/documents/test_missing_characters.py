@@ -8,7 +8,6 @@ import pikepdf
 import pytest
 from django.core.management import call_command
 
-from planner import plan_json
 from planner.cli import main
 from planner.documents.pdf.missing_characters import (
     MissingCharactersWarning,
@@ -16,6 +15,7 @@ from planner.documents.pdf.missing_characters import (
     describe_missing,
 )
 from planner.documents.pdf.typesetter import Typesetter
+from planner.engine import plan_json
 from planner.models import Export
 from planner.services import jobs
 from planner.services.documents import exports, production

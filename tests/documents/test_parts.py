@@ -9,7 +9,6 @@ import pypdfium2
 import pytest
 
 import clusterwright
-from planner import plan_json
 from planner.cli import main
 from planner.designer.quick_start import quick_start
 from planner.documents.chapters.bill_of_materials import materials
@@ -20,6 +19,7 @@ from planner.documents.chapters.wiring import cabling
 from planner.documents.content.blocks import Bullets, Panels, Table
 from planner.documents.optional_chapters import PARTS
 from planner.documents.printing import build_plan_document
+from planner.engine import plan_json
 from planner.engine.core.formatting import gib
 from planner.engine.core.paths import map_parts
 from planner.offers.bill_of_materials import bill_of_materials

@@ -18,8 +18,7 @@ from pathlib import Path
 import pikepdf
 import pytest
 
-from planner import plan_json
-from planner.engine import sandbox
+from planner.engine import plan_json, sandbox
 from planner.engine.sandbox import ROOT
 from tests.documents.conftest import example
 from tests.documents.hostile import MARKUP, filled

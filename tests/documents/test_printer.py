@@ -9,10 +9,9 @@ from dataclasses import replace
 import pikepdf
 import pytest
 
-from planner import plan_json
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.pdf.process import DocumentError, Printer, render
-from planner.engine import sandbox
+from planner.engine import plan_json, sandbox
 from tests.support.builders import a_node, a_plan, a_vm
 
 INFO = DocumentInfo(made_on="2026-11-20", author="Alice Example", revision=3)

@@ -8,11 +8,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner import plan_json
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_html, team_style
 from planner.documents.pdf.process import render
 from planner.documents.printing import build_plan_document
+from planner.engine import plan_json
 from planner.engine.sandbox import ROOT
 from tests.documents.conftest import INFO, ISSUED, example
 

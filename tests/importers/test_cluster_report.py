@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner import plan_json
 from planner.as_built import OtherClusterError, compare_with_cluster
+from planner.engine import plan_json
 from planner.importers.cluster_report import (
     NotAClusterReportError,
     lay_over,

@@ -6,8 +6,7 @@ from dataclasses import replace
 
 from hypothesis import given, settings, strategies as st
 
-from planner import plan_json
-from planner.engine import sandbox
+from planner.engine import plan_json, sandbox
 from planner.engine.core.renaming import canonical
 from planner.engine.schema import Vm, VmDisk, VmNic
 from planner.importers import table_export

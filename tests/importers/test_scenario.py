@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner import plan_json
 from planner.as_built.process import plan_as_read
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
+from planner.engine import plan_json
 from planner.engine.core.plan_templates import for_other_clients
 from planner.importers.vms.merge import merge_inventory
 from planner.importers.vms.selection import ImportChoices

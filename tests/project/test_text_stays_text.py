@@ -24,7 +24,6 @@ from django.http import HttpResponse
 from hypothesis import HealthCheck, example, given, settings, strategies as st
 from tree_sitter import Language, Parser
 
-from planner import plan_json
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.work import Prepare
 from planner.diagrams.svg import render_diagram
@@ -37,6 +36,7 @@ from planner.documents.netbox.files import netbox_zip
 from planner.documents.pdf.typesetter import Typesetter
 from planner.documents.proposal.canvas import Canvas
 from planner.documents.word.writer import write_word
+from planner.engine import plan_json
 from planner.engine.schema import Client
 from planner.engine.schema.fields import one_line, printable_text
 from planner.importers.table_export import ExportTable, write_table

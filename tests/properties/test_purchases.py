@@ -14,9 +14,9 @@ from random import Random
 import pytest
 from django.test import Client
 
-from planner import plan_json
 from planner.documents.chapters.summary_tables import purchase_table
 from planner.documents.proposal.preparation import prepare
+from planner.engine import plan_json
 from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.paths import map_parts
 from planner.engine.core.purchase_marking import with_upgrades_marked

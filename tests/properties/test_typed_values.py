@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from planner import plan_json
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
+from planner.engine import plan_json
 from planner.engine.core.accepted_findings import subject_state
 from planner.engine.core.value_changes import changes
 from planner.rules import check

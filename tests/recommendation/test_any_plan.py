@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner import plan_json
 from planner.designer.quick_start import quick_start
+from planner.engine import plan_json
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.ownership import as_today, with_ownership
 from planner.engine.core.paths import PartIndex, map_parts

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.recommendation import recommend
 from tests.recommendation.designs import ENTERED, client_cluster, keys
 

@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from planner import plan_json, rules
+from planner import rules
+from planner.engine import plan_json
 from planner.engine.core.accepted_findings import move_accepted, subject_state
 from planner.engine.core.plan import VERSIONS
 from planner.engine.core.subject_labels import field_at, subject_label

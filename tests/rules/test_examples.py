@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.rules import RULES, Problem, Unknown, check
 from planner.rules.base import always
 from planner.web.rules.example_edits import apply_edits

@@ -2,7 +2,8 @@ import json
 
 import pytest
 
-from planner import cli, plan_json
+from planner import cli
+from planner.engine import plan_json
 from planner.rules import check
 from planner.rules.stages import STAGES, stage_of
 from tests.support.builders import EXAMPLES

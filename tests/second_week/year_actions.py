@@ -6,7 +6,7 @@ from datetime import timedelta
 
 from django.urls import reverse
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.models import NewDates, Plan as PlanRow
 from planner.models.costs import CostSheet
 from planner.offers.purchases import purchases

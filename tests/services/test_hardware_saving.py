@@ -15,8 +15,7 @@ from django.forms import model_to_dict, modelform_factory
 from django.urls import reverse
 from django.utils import timezone
 
-from planner import plan_json
-from planner.engine import schema
+from planner.engine import plan_json, schema
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part
 from planner.models import Hba, Nic, Node, Project, Storage, StorageArray

@@ -7,9 +7,9 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
 from planner.engine.core.renaming import rename_references
+from planner.engine.plan_json import InvalidPlanError
 from planner.engine.schema import LiveMigration, Quorum
 from planner.models import Plan as PlanRow, SectionDocument
-from planner.plan_json import InvalidPlanError
 from planner.services.plans.merging import ConflictChoices, FaultyPlanError, StaleSaveError
 from planner.services.plans.revisions import Meanwhile, plan_as_of, revision_plan
 from planner.services.plans.saving import create_plan, delete_plans, save_plan, save_with_others

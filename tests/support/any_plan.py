@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from hypothesis import HealthCheck, Phase, given, settings
 
-from planner import plan_json
+from planner.engine import plan_json
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES
 from tests.support.generated import EXHAUSTIVE, count_cases

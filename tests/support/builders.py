@@ -5,7 +5,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.engine.schema import (
     Certification,

@@ -8,7 +8,7 @@ from django.conf import settings
 from django.http import HttpResponse
 from django.test import override_settings
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.price_list import ListedPrice
 from planner.engine.schema import Client
 from planner.models import Plan as PlanRow, User

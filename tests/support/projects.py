@@ -9,8 +9,8 @@ from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part
+from planner.engine.plan_json import fingerprint_of
 from planner.models import Plan as PlanRow, Project, Release
-from planner.plan_json import fingerprint_of
 from planner.services import sharing
 from planner.services.client_replies import NewReply, save_reply
 from planner.services.offer_defaults import new_offer

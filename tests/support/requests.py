@@ -4,11 +4,11 @@ import json
 from dataclasses import replace
 from functools import cache
 
-from planner import plan_json
 from planner.designer.quick_start import quick_start
 from planner.documents.build_plan import build_plan
 from planner.documents.deal.price_lines import suggested_lines
 from planner.documents.proposal.preparation import prepare
+from planner.engine import plan_json
 from planner.engine.schema import RecoveryGroup
 from planner.offers.schema import Price
 from planner.rules import check

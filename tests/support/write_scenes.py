@@ -17,10 +17,10 @@ from django.test.client import MULTIPART_CONTENT
 from django.urls import reverse
 from django.utils import timezone
 
-from planner import models, plan_json
+from planner import models
 from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.registers import register_workbook
-from planner.engine import schema
+from planner.engine import plan_json, schema
 from planner.models import Guest, Membership, Plan as PlanRow, Project, Role, Team
 from planner.offers import offer_json
 from planner.services import comments

@@ -2,8 +2,7 @@
 
 import pytest
 
-from planner import plan_json
-from planner.engine import sandbox
+from planner.engine import plan_json, sandbox
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Interface
 from planner.validation import draft_plan

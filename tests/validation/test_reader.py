@@ -7,8 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from planner import plan_json
-from planner.engine import sandbox
+from planner.engine import plan_json, sandbox
 from planner.validation.report import (
     MessageLevel,
     ReportedNode,

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.ownership import as_today
 from planner.engine.core.paths import Position, path
 from planner.engine.core.plan import Plan

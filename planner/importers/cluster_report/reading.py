@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.engine.core.sections import TITLES
 from planner.importers.cluster_report.health.results import HealthResults

@@ -11,9 +11,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from planner.engine.core.vms import additional_volumes
+from planner.engine.plan_json import part_from_document
 from planner.engine.schema import Vm
 from planner.importers.cluster_report.reading import Part
-from planner.plan_json import part_from_document
 
 
 def planned_by_name(entry: Part, names: Iterable[str]) -> dict[str, Part]:

@@ -12,7 +12,7 @@ from django.core.validators import MaxValueValidator
 from django.db import models
 from django.utils import timezone
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.accepted_findings import move_accepted
 from planner.engine.core.far_ends import PORT_LISTS
 from planner.engine.core.hardware import model_name

@@ -7,9 +7,9 @@ from django.db import transaction
 from django.db.models import F, Max, Q
 from django.utils import timezone
 
+from planner.engine.plan_json import adapter
 from planner.models import Project
 from planner.models.plans import PlanQuerySet
-from planner.plan_json import adapter
 from planner.services.outages import if_possible
 from planner.services.projects.history import compute_statuses
 from planner.services.projects.status import ProjectStatus, WaitingOn

@@ -11,7 +11,7 @@ from ninja import Query, Router
 from ninja.errors import ValidationError
 
 import clusterwright
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.faults import ArgumentError
 from planner.recommendation import Recommendation, recommend
 from planner.services.plans.designing import other_clusters

@@ -5,7 +5,7 @@ from typing import Any
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
 
-from planner.plan_json import MAX_BYTES
+from planner.engine.plan_json import MAX_BYTES
 from planner.services.plans.wrong_file import wrong_file_message
 from planner.web.forms.upload_form import UploadForm
 

@@ -11,8 +11,8 @@ from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.engine.core.plan import Plan
 from planner.engine.core.subject_labels import position_text
+from planner.engine.plan_json import InvalidPlanError
 from planner.models import Plan as PlanRow
-from planner.plan_json import InvalidPlanError
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.saving import save_edit

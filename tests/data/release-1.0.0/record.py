@@ -11,7 +11,8 @@ from django.conf import settings
 from django.db import connection
 from django.test import Client
 
-from planner import __version__, plan_json
+from planner import __version__
+from planner.engine import plan_json
 from planner.models import Issue, User
 from planner.services import api_tokens, client_replies, sharing, worker
 from planner.services.offers.options import options_of

@@ -5,7 +5,7 @@ import json
 from pathlib import Path
 
 from clusterwright import quick_start
-from planner import plan_json
+from planner.engine import plan_json
 from planner.offers.pieces import priced_quantities
 
 VMS = "DC: 2 x 2/4/60; App: 8 x 2/8/100; SQL: 2 x 4/32/400"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner import plan_json
+from planner.engine import plan_json
 from tests.support.projects import a_bare_project, plans_of
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.services.plans.saving import create_plan
 from tests.support.running import running_cluster
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner import plan_json
 from planner.designer.quick_start import quick_start
+from planner.engine import plan_json
 from planner.engine.core.paths import replace_at
 from planner.services.plans.saving import create_plan
 from tests.support.stored import now

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.offers.options import add_option

@@ -6,7 +6,7 @@ import openpyxl
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.models import Plan as PlanRow, Release
 from planner.services.api_tokens import create_token
 from planner.services.client_replies import NewReply, save_reply

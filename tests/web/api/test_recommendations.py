@@ -2,7 +2,7 @@
 
 import json
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.recommendation import recommend
 from tests.recommendation.designs import drawn_design
 

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.baseline import start_change
 from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot

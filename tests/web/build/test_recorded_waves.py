@@ -10,7 +10,7 @@ from django.urls import reverse
 from openpyxl import load_workbook
 
 from clusterwright import quick_start
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.schema import FixedWave, MigrationChoices
 from planner.models import StepRecord

@@ -10,7 +10,8 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
-from planner import models, plan_json
+from planner import models
+from planner.engine import plan_json
 from planner.rules import check
 from planner.services import validation
 from planner.services.plans.saving import create_plan, save_plan

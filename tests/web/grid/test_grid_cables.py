@@ -7,8 +7,8 @@ from planner.diagrams.ethernet import ethernet_topology
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.cable_sheet import cables
 from planner.documents.netbox.files import netbox_files
+from planner.engine.plan_json import document, dumps, fingerprint
 from planner.engine.schema import Cable
-from planner.plan_json import document, dumps, fingerprint
 from planner.services.plans.saving import create_plan
 from tests.support.builders import example
 from tests.support.pages import form_data, tab_url

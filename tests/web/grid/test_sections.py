@@ -8,7 +8,7 @@ from django.contrib.sessions.models import Session
 from django.test import Client
 from django.urls import reverse
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.schema import AcceptedFinding, ClusterAddress, Network
 from planner.models import Membership, Plan as PlanRow, User
 from planner.services.plans.saving import create_plan, save_plan

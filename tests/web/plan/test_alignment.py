@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.paths import replace_at
 from planner.engine.core.vms import total_load
 from planner.importers.vms.inventory import Inventory, SourceDisk, SourceVm

@@ -6,7 +6,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.services.audit_verification import first_broken_revision
 from planner.services.plans.revisions import revision_text
 from planner.services.plans.saving import create_plan, save_plan

@@ -5,7 +5,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 from django.utils import timezone
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.baseline import existing_device, start_change
 from planner.engine.core.paths import with_value
 from planner.engine.core.rename_detection import apply_renames

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner import plan_json
 from planner.designer.answering import answers_of
 from planner.designer.quick_start import quick_start
+from planner.engine import plan_json
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan_templates import for_other_clients

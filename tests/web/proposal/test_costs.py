@@ -7,7 +7,7 @@ import pytest
 from django.urls import reverse
 from lxml import html
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.price_list import ListedPrice
 from planner.importers.vms.files import read_inventory
 from planner.importers.vms.inventory import SourceHost

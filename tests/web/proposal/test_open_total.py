@@ -11,7 +11,8 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner import cli, plan_json
+from planner import cli
+from planner.engine import plan_json
 from planner.engine.schema import Processor
 from planner.models import Membership, Plan as PlanRow
 from planner.offers import offer_json

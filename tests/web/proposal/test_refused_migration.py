@@ -4,8 +4,9 @@ from functools import cache
 
 from django.urls import reverse
 
-from planner import cli, plan_json
+from planner import cli
 from planner.change_plan.build_obstacle import build_obstacle
+from planner.engine import plan_json
 from planner.offers import offer_json
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import options_of

@@ -7,7 +7,7 @@ import pytest
 from django.urls import reverse
 from django.utils.html import strip_tags
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.models import Event, Guest, Membership, Review, User
 from planner.services import approval, releases
 from planner.services.offers.storing import current_offer, read_offer, save_offer

@@ -6,7 +6,7 @@ import pytest
 from django.test import Client as Web
 from django.urls import reverse
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.core.plan_templates import remove_client
 from planner.engine.schema import Cable, Cluster, Interface, NicTeam, Vm, VmNic
 from planner.models import LibraryEntry, Membership, Plan as PlanRow

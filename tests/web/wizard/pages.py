@@ -7,7 +7,7 @@ from django.test import Client
 from django.urls import reverse
 from lxml import html
 
-from planner import plan_json
+from planner.engine import plan_json
 from planner.models import Plan as PlanRow
 from planner.web.wizard.steps import LAST, WITH_QUESTIONS
 from tests.support.builders import EXAMPLES
