@@ -24,7 +24,7 @@ from statistics import median
 from typing import Any, NamedTuple
 
 import clusterwright
-from planner.analysis.capacity.license_needs import needs_by_node
+from planner.engine.analysis.capacity.license_needs import needs_by_node
 from planner.engine.core.plan import Plan
 from planner.rules.report import FAULTS
 

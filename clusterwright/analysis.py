@@ -10,16 +10,16 @@ from clusterwright.arguments import require_mapping, require_number, require_pla
 from clusterwright.dates import Date, day_of
 from clusterwright.files import FilePath, read_content
 from planner import rules
-from planner.analysis.failures import (
+from planner.comparison import PlanComparison, compare_plans
+from planner.engine.analysis.failures import (
     FailureMatrix,
     FailureResult,
     failure_matrix,
     parse_components,
     simulate_failure,
 )
-from planner.analysis.placement.tolerance import placement_tolerance
-from planner.analysis.placement.tolerance_json import PlanCapacity
-from planner.comparison import PlanComparison, compare_plans
+from planner.engine.analysis.placement.tolerance import placement_tolerance
+from planner.engine.analysis.placement.tolerance_json import PlanCapacity
 from planner.engine.core.baseline import with_baseline
 from planner.engine.core.plan import Plan
 from planner.rules import Report, TeamPolicy

@@ -2,11 +2,6 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.analysis.connections.cable_counts import cable_kinds
-from planner.analysis.connections.port_overlap import port_overlap
-from planner.analysis.placement.live_migration import can_live_migrate
-from planner.analysis.placement.model import vm_instances
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.array_claims import drains_for_claim
 from planner.change_plan.config_store import config_store_confirmations
 from planner.change_plan.lun_replacement import replacement_lun
@@ -31,6 +26,11 @@ from planner.change_plan.work import (
     Validate,
     VisitNode,
 )
+from planner.engine.analysis.connections.cable_counts import cable_kinds
+from planner.engine.analysis.connections.port_overlap import port_overlap
+from planner.engine.analysis.placement.live_migration import can_live_migrate
+from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.assumptions import assumed_fields, is_assumed
 from planner.engine.core.formatting import and_list, gbps, gib, join_names, pluralize
 from planner.engine.core.grouping import by_key

@@ -4,14 +4,14 @@ from collections.abc import Hashable, Iterator
 from itertools import combinations
 from typing import NamedTuple
 
-from planner.analysis.connections.array_cables import normalize
-from planner.analysis.connections.storage_paths import is_at_partner_site
-from planner.analysis.failures.reachability import NodeReach
-from planner.analysis.failures.vm_requirements import distinct_requirements, intact_cluster
-from planner.analysis.failures.volume_state import array_of_volume
-from planner.analysis.placement.live_migration import migration_networks
 from planner.change_plan.live_paths import live_ports, reached_ports
 from planner.change_plan.states import States
+from planner.engine.analysis.connections.array_cables import normalize
+from planner.engine.analysis.connections.storage_paths import is_at_partner_site
+from planner.engine.analysis.failures.reachability import NodeReach
+from planner.engine.analysis.failures.vm_requirements import distinct_requirements, intact_cluster
+from planner.engine.analysis.failures.volume_state import array_of_volume
+from planner.engine.analysis.placement.live_migration import migration_networks
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

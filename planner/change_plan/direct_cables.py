@@ -1,7 +1,7 @@
 """Handles arrays that are cabled directly, where old and new hardware compete for the ports."""
 
-from planner.analysis.connections.storage_paths import array_cables
 from planner.change_plan.states import edited
+from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.core.paths import Names, find_item
 from planner.engine.core.plan import Plan
 

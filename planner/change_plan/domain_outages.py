@@ -6,11 +6,11 @@ The steps of such a task reach other nodes by name, which takes DNS and a domain
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from planner.analysis.placement.model import instance_names
-from planner.analysis.waves import is_domain_controller
 from planner.change_plan.kept_hosts.work import EnableCompatibility
 from planner.change_plan.model import ChangePlan, DomainOutage, Task
 from planner.change_plan.work import AddTemporaryController
+from planner.engine.analysis.placement.model import instance_names
+from planner.engine.analysis.waves import is_domain_controller
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan

@@ -3,7 +3,6 @@
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from planner.analysis.spare_lun import ONLY_SPARE_LUN, is_usual_omission
 from planner.change_plan.kept_hosts.turns import HAS_STARTED
 from planner.change_plan.kept_hosts.work import FailoverTests
 from planner.change_plan.keys import is_own_key, is_repair_key, own_key
@@ -11,6 +10,7 @@ from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.own_order import cannot_overtake
 from planner.change_plan.planning import change_plan
 from planner.change_plan.unused_edits import stray_tasks
+from planner.engine.analysis.spare_lun import ONLY_SPARE_LUN, is_usual_omission
 from planner.engine.core.plan import Plan
 from planner.engine.schema import OwnTask, OwnWork, StartedTurn, TaskEdit
 

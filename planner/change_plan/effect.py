@@ -3,11 +3,11 @@
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from planner.analysis.failures.components import Component
-from planner.analysis.placement.drain import Drain
-from planner.analysis.placement.model import vm_instances
-from planner.analysis.plan_field import PlanField
 from planner.change_plan.model import Downtime
+from planner.engine.analysis.failures.components import Component
+from planner.engine.analysis.placement.drain import Drain
+from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.analysis.plan_field import PlanField
 from planner.engine.core.formatting import and_list, join_names
 from planner.engine.core.grouping import by_key
 from planner.engine.core.labels import label, lower_first

@@ -3,16 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.analysis.connections.storage_paths import stack_members
-from planner.analysis.failures.cluster_state import ClusterState, cluster_states
-from planner.analysis.failures.components import Component
-from planner.analysis.failures.failed_components import failed_components
-from planner.analysis.failures.identical_components import identical_nodes
-from planner.analysis.failures.impact import Impact
-from planner.analysis.failures.vm_outcomes import SharedResults
-from planner.analysis.failures.volume_state import volume_state
-from planner.analysis.placement.after_failure import place_after_failure
-from planner.analysis.placement.placement import place_all
 from planner.change_plan.array_claims import drains_for_claim
 from planner.change_plan.effect import Effect
 from planner.change_plan.model import Task
@@ -36,6 +26,16 @@ from planner.change_plan.work import (
     VisitNode,
     Work,
 )
+from planner.engine.analysis.connections.storage_paths import stack_members
+from planner.engine.analysis.failures.cluster_state import ClusterState, cluster_states
+from planner.engine.analysis.failures.components import Component
+from planner.engine.analysis.failures.failed_components import failed_components
+from planner.engine.analysis.failures.identical_components import identical_nodes
+from planner.engine.analysis.failures.impact import Impact
+from planner.engine.analysis.failures.vm_outcomes import SharedResults
+from planner.engine.analysis.failures.volume_state import volume_state
+from planner.engine.analysis.placement.after_failure import place_after_failure
+from planner.engine.analysis.placement.placement import place_all
 from planner.engine.core.formatting import and_list
 from planner.engine.core.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan

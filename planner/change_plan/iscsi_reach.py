@@ -6,8 +6,8 @@ the links between switches. If Today describes those links, the change has to de
 
 from collections.abc import Iterator
 
-from planner.analysis.connections.storage_paths import storage_ports
-from planner.analysis.connections.switch_links import switch_links
+from planner.engine.analysis.connections.storage_paths import storage_ports
+from planner.engine.analysis.connections.switch_links import switch_links
 from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
 

@@ -3,13 +3,13 @@
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
-from planner.analysis.capacity.array_space import array_spaces, is_calculated_minimum
-from planner.analysis.capacity.saved_state import saved_state_gib
-from planner.analysis.placement.model import vm_instances
 from planner.change_plan.model import ChangePlan, Confirmation
 from planner.change_plan.new_cluster.moves import has_guessed_placement
 from planner.change_plan.repairs import prepared_cluster
 from planner.change_plan.work import RetireCluster
+from planner.engine.analysis.capacity.array_space import array_spaces, is_calculated_minimum
+from planner.engine.analysis.capacity.saved_state import saved_state_gib
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.formatting import gib, join_names
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Volume

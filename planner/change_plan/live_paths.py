@@ -7,7 +7,12 @@ cluster makes it too.
 
 from collections.abc import Iterator
 
-from planner.analysis.connections.storage_paths import StoragePath, direct_cable, network_of, paths
+from planner.engine.analysis.connections.storage_paths import (
+    StoragePath,
+    direct_cable,
+    network_of,
+    paths,
+)
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Node, StorageArray

@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from math import ceil
 
-from planner.analysis.capacity.array_space import unallocated_gib, volumes_by_array
-from planner.analysis.failures.volume_state import array_of_volume
-from planner.analysis.quorum.witness_advice import BLOCK_STORAGE
 from planner.change_plan.vm_files import reformatted_volumes
 from planner.change_plan.work import MoveStorage, VolumeChange, Work
+from planner.engine.analysis.capacity.array_space import unallocated_gib, volumes_by_array
+from planner.engine.analysis.failures.volume_state import array_of_volume
+from planner.engine.analysis.quorum.witness_advice import BLOCK_STORAGE
 from planner.engine.core.formatting import gib
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Volume

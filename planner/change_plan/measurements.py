@@ -2,8 +2,12 @@
 
 from dataclasses import replace
 
-from planner.analysis.capacity.array_space import array_spaces, assigned_today_gib, available_gib
-from planner.analysis.capacity.volume_space import volume_spaces
+from planner.engine.analysis.capacity.array_space import (
+    array_spaces,
+    assigned_today_gib,
+    available_gib,
+)
+from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.core.baseline import existing_device
 from planner.engine.core.paths import change_part, path
 from planner.engine.core.plan import Plan

@@ -4,8 +4,6 @@ import datetime
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
-from planner.analysis.plan_field import PlanField
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.kept_hosts.periods import UnprotectedPeriod, unprotected_periods
 from planner.change_plan.kept_hosts.sides import Sides
 from planner.change_plan.kept_hosts.work import EnableCompatibility, ReuseHost
@@ -25,6 +23,8 @@ from planner.change_plan.timetable import Timetable
 from planner.change_plan.work import (
     Prepare,
 )
+from planner.engine.analysis.plan_field import PlanField
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import and_list, gib, hours, pluralize
 from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.schema import Network

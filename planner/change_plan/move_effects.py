@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.analysis.plan_field import PlanField
 from planner.change_plan.effect import Effect, stopping
 from planner.change_plan.lun_replacement import lun_shortfall, replacement_lun
 from planner.change_plan.node_effects import overfills_pool
 from planner.change_plan.vm_files import immovable_vms
 from planner.change_plan.work import MoveStorage
+from planner.engine.analysis.plan_field import PlanField
 from planner.engine.core.formatting import join_names
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least

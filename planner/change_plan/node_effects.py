@@ -3,25 +3,25 @@
 import math
 from dataclasses import replace
 
-from planner.analysis.capacity.memory import node_memory
-from planner.analysis.capacity.storage_pool import pool_space, pool_volumes
-from planner.analysis.connections.multipath import has_paths_without_mpio
-from planner.analysis.failures.assessment import possible_impacts
-from planner.analysis.failures.components import Component
-from planner.analysis.failures.failed_components import failed_components
-from planner.analysis.failures.simulation import simulate_failure
-from planner.analysis.failures.vm_outcomes import SharedResults
-from planner.analysis.placement.drain import Drain, drain_node
-from planner.analysis.placement.live_migration import can_live_migrate
-from planner.analysis.placement.model import vm_instances
-from planner.analysis.placement.processors import processor_mismatches
-from planner.analysis.quorum.dynamic_quorum import dynamic_quorum
-from planner.analysis.resiliency import MIN_SERVERS, resiliency_to_build
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.effect import Effect, stopping, undecided
 from planner.change_plan.node_operations import local_vms
 from planner.change_plan.states import Edits, edited
 from planner.change_plan.storage_operations import has_witness
+from planner.engine.analysis.capacity.memory import node_memory
+from planner.engine.analysis.capacity.storage_pool import pool_space, pool_volumes
+from planner.engine.analysis.connections.multipath import has_paths_without_mpio
+from planner.engine.analysis.failures.assessment import possible_impacts
+from planner.engine.analysis.failures.components import Component
+from planner.engine.analysis.failures.failed_components import failed_components
+from planner.engine.analysis.failures.simulation import simulate_failure
+from planner.engine.analysis.failures.vm_outcomes import SharedResults
+from planner.engine.analysis.placement.drain import Drain, drain_node
+from planner.engine.analysis.placement.live_migration import can_live_migrate
+from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.analysis.placement.processors import processor_mismatches
+from planner.engine.analysis.quorum.dynamic_quorum import dynamic_quorum
+from planner.engine.analysis.resiliency import MIN_SERVERS, resiliency_to_build
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import gib, join_names, pluralize
 from planner.engine.core.plan import Plan
 from planner.engine.core.renaming import without_broken_references

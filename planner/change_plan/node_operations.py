@@ -3,18 +3,6 @@
 from dataclasses import replace
 from typing import Any
 
-from planner.analysis.capacity.storage_pool import pool_volumes
-from planner.analysis.connections.storage_paths import (
-    StoragePort,
-    array_cables,
-    direct_cable,
-    paths,
-    storage_ports,
-)
-from planner.analysis.failures.volume_state import array_of_volume
-from planner.analysis.placement.model import vm_instances
-from planner.analysis.placement.placement import place_all
-from planner.analysis.resiliency import FOR_TWO_SERVERS, resiliency_to_build
 from planner.change_plan.backlog import Backlog
 from planner.change_plan.differences import Difference, differences
 from planner.change_plan.direct_cables import cables_without_port
@@ -26,6 +14,18 @@ from planner.change_plan.work import (
     UpgradeWindows,
     VisitNode,
 )
+from planner.engine.analysis.capacity.storage_pool import pool_volumes
+from planner.engine.analysis.connections.storage_paths import (
+    StoragePort,
+    array_cables,
+    direct_cable,
+    paths,
+    storage_ports,
+)
+from planner.engine.analysis.failures.volume_state import array_of_volume
+from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.analysis.placement.placement import place_all
+from planner.engine.analysis.resiliency import FOR_TWO_SERVERS, resiliency_to_build
 from planner.engine.core.added_parts import new_gpus
 from planner.engine.core.hosted_arrays import storage_vms
 from planner.engine.core.paths import Names, find_item

@@ -2,8 +2,8 @@
 
 from dataclasses import dataclass
 
-from planner.analysis.spare_lun import is_usual_omission
 from planner.change_plan.work import FullValidation, Validate, Work
+from planner.engine.analysis.spare_lun import is_usual_omission
 from planner.engine.core.formatting import and_list
 
 SWITCH_TEST = "validate.switches"

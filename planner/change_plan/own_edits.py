@@ -5,7 +5,6 @@ from dataclasses import replace
 from itertools import pairwise
 from math import ceil
 
-from planner.analysis.placement.model import vm_instances
 from planner.change_plan.backlog import cluster_name
 from planner.change_plan.durations import MINUTES
 from planner.change_plan.keys import own_key
@@ -19,6 +18,7 @@ from planner.change_plan.optional_tests import (
 )
 from planner.change_plan.task_list import TaskList
 from planner.change_plan.work import Own, Validate
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.formatting import shortened
 from planner.engine.core.grouping import by_key
 from planner.engine.core.typed_lists import list_items

@@ -2,8 +2,6 @@
 
 from dataclasses import replace
 
-from planner.analysis.connections.multipath import has_paths_without_mpio
-from planner.analysis.connections.storage_paths import array_cables, paths_to
 from planner.change_plan.direct_cables import could_shift_cables, with_cable_ends_named
 from planner.change_plan.operations import Approach, list_operations
 from planner.change_plan.order_reasons import hands_over_drives, places_vms
@@ -20,6 +18,8 @@ from planner.change_plan.work import (
     VisitNode,
     Work,
 )
+from planner.engine.analysis.connections.multipath import has_paths_without_mpio
+from planner.engine.analysis.connections.storage_paths import array_cables, paths_to
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 

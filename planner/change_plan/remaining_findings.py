@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from planner.analysis.placement.model import vm_instances
 from planner.change_plan.planning import change_plan
 from planner.change_plan.work import Prepare
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.plan import Plan
 from planner.rules.base import vm_subject
 from planner.rules.report import Report

@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from planner.analysis.new_replicas import newly_replicated
-from planner.analysis.recovery import HOUR, YEAR, duration, first_copy_hours, replicated_vms
 from planner.change_plan.model import Confirmation
 from planner.change_plan.routines import Changes, Routine
 from planner.change_plan.states import edited, edits_of
+from planner.engine.analysis.new_replicas import newly_replicated
+from planner.engine.analysis.recovery import HOUR, YEAR, duration, first_copy_hours, replicated_vms
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.plan import Plan
 

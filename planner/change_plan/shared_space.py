@@ -4,15 +4,15 @@ import math
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 
-from planner.analysis.capacity.array_space import (
+from planner.engine.analysis.capacity.array_space import (
     array_spaces,
     expanded_free_gib,
     is_calculated_minimum,
     space_in_use,
     volumes_by_array,
 )
-from planner.analysis.capacity.storage_need import interim_sizes
-from planner.analysis.failures.volume_state import array_of_volume
+from planner.engine.analysis.capacity.storage_need import interim_sizes
+from planner.engine.analysis.failures.volume_state import array_of_volume
 from planner.engine.core.formatting import gib
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import with_value

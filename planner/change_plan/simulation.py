@@ -2,12 +2,6 @@
 
 from dataclasses import replace
 
-from planner.analysis.connections.storage_paths import array_cables, stack_members
-from planner.analysis.connections.switch_networks import switches_by_network
-from planner.analysis.lbfo import refused_teams
-from planner.analysis.network_layout.cables import is_cabled_directly
-from planner.analysis.placement.model import vm_instances
-from planner.analysis.placement.placement import place_all
 from planner.change_plan.array_claims import claim_effect, drains_for_claim
 from planner.change_plan.connections import Gap, missing_connections
 from planner.change_plan.effect import Effect, stopping
@@ -33,6 +27,12 @@ from planner.change_plan.work import (
     VisitNode,
     Work,
 )
+from planner.engine.analysis.connections.storage_paths import array_cables, stack_members
+from planner.engine.analysis.connections.switch_networks import switches_by_network
+from planner.engine.analysis.lbfo import refused_teams
+from planner.engine.analysis.network_layout.cables import is_cabled_directly
+from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.analysis.placement.placement import place_all
 from planner.engine.core.formatting import join_names
 from planner.engine.core.hosted_arrays import hosted_arrays
 from planner.engine.core.labels import version_name

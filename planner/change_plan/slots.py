@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from ipaddress import ip_address, ip_network
 from typing import NamedTuple
 
-from planner.analysis.connections.port_numbers import PORT_NUMBER, ports_by_switch
+from planner.engine.analysis.connections.port_numbers import PORT_NUMBER, ports_by_switch
 from planner.engine.core.paths import Position, replace_at
 from planner.engine.core.plan import Plan
 

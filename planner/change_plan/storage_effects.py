@@ -2,13 +2,13 @@
 
 from collections.abc import Collection
 
-from planner.analysis.connections.storage_paths import paths_to
-from planner.analysis.failures.volume_state import array_of_volume
-from planner.analysis.placement.model import vm_instances
 from planner.change_plan.effect import Effect, stopping, undecided
 from planner.change_plan.live_paths import Inference, live_ports
 from planner.change_plan.states import States, edited
 from planner.change_plan.work import ArrayPortChange, CableArray
+from planner.engine.analysis.connections.storage_paths import paths_to
+from planner.engine.analysis.failures.volume_state import array_of_volume
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.formatting import join_names
 from planner.engine.core.paths import find_item, path

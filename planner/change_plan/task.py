@@ -5,16 +5,16 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from planner.analysis.failures.components import Component
-from planner.analysis.placement.drain import Drain
-from planner.analysis.placement.processors import processor_mismatches
-from planner.analysis.plan_field import PlanField
 from planner.change_plan.kept_hosts.sides import Sides
 from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.optional_tests import OptionalTest
 from planner.change_plan.timetable import AS_SOON_AS_POSSIBLE, date_range, days_between
 from planner.change_plan.work import AddNode, Kind, Own, RetireCluster, VisitNode, Work
+from planner.engine.analysis.failures.components import Component
+from planner.engine.analysis.placement.drain import Drain
+from planner.engine.analysis.placement.processors import processor_mismatches
+from planner.engine.analysis.plan_field import PlanField
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.plan import Plan
 from planner.engine.schema.work import Neighbor

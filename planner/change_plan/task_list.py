@@ -3,7 +3,6 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
-from planner.analysis.placement.model import vm_instances
 from planner.change_plan.backlog import cluster_name
 from planner.change_plan.durations import (
     attended_minutes,
@@ -18,6 +17,7 @@ from planner.change_plan.keys import RENAME
 from planner.change_plan.model import Task
 from planner.change_plan.wording import describe
 from planner.change_plan.work import Kind, VisitNode, Work
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.plan import Plan, at_least
 
 HARMLESS = Effect()

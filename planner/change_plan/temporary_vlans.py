@@ -3,16 +3,16 @@
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
-from planner.analysis.connections.switch_links import switch_links
-from planner.analysis.connections.switch_networks import (
+from planner.change_plan.model import TemporaryVlan
+from planner.engine.analysis.connections.switch_links import switch_links
+from planner.engine.analysis.connections.switch_networks import (
     faces_client,
     lacks_link,
     link_networks,
     linked_groups,
     switches_by_network,
 )
-from planner.analysis.disjoint_sets import DisjointSets
-from planner.change_plan.model import TemporaryVlan
+from planner.engine.analysis.disjoint_sets import DisjointSets
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Network
 

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.analysis.capacity.memory import node_memory
 from planner.change_plan.live_paths import inferences
 from planner.change_plan.model import Confirmation, Task, task_numbers
 from planner.change_plan.work import VisitNode
+from planner.engine.analysis.capacity.memory import node_memory
 from planner.engine.core.formatting import gib
 from planner.engine.core.plan import Plan
 

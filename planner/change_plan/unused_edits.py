@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
-from planner.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.new_cluster.wave_warnings import migrated_plan, wave_warnings
 from planner.change_plan.timetable import Timetable
 from planner.change_plan.window_groups import are_kept_together
+from planner.engine.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.engine.core.formatting import join_names
 from planner.engine.schema import FixedWave, OwnTask, OwnWork, TaskEdit
 

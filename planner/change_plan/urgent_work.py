@@ -1,9 +1,9 @@
 """Finds the work that comes first, because it is urgent and needs no purchase."""
 
-from planner.analysis.capacity.array_space import volumes_by_array
-from planner.analysis.capacity.volume_space import volume_spaces
 from planner.change_plan.states import Operation, States
 from planner.change_plan.work import ExtendVolumes, SetWitness
+from planner.engine.analysis.capacity.array_space import volumes_by_array
+from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.core.added_parts import increase
 from planner.engine.core.hosted_arrays import hosted_arrays
 from planner.engine.core.plan import Plan

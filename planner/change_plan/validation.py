@@ -3,11 +3,6 @@
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
 
-from planner.analysis.connections.storage_paths import stack_members, storage_ports
-from planner.analysis.failures.components import Component
-from planner.analysis.failures.effects import UNNOTICED
-from planner.analysis.failures.simulation import simulate_failure
-from planner.analysis.quorum.witness_advice import BLOCK_STORAGE
 from planner.change_plan.effect import Effect, stopping
 from planner.change_plan.model import Task
 from planner.change_plan.storage_effects import vms_on
@@ -23,6 +18,11 @@ from planner.change_plan.work import (
     VisitNode,
     Work,
 )
+from planner.engine.analysis.connections.storage_paths import stack_members, storage_ports
+from planner.engine.analysis.failures.components import Component
+from planner.engine.analysis.failures.effects import UNNOTICED
+from planner.engine.analysis.failures.simulation import simulate_failure
+from planner.engine.analysis.quorum.witness_advice import BLOCK_STORAGE
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba
 

@@ -3,10 +3,10 @@
 from collections.abc import Collection, Iterator, Sequence
 from itertools import cycle
 
-from planner.analysis.placement.model import vm_instances
 from planner.change_plan.differences import differences
 from planner.change_plan.new_cluster.copying import data_gib
 from planner.change_plan.work import DiskMove, Manual, VolumeChange
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import has_shared_disk

@@ -1,7 +1,7 @@
 """Which hosts can take over the VMs of which others (fact VM-05)."""
 
-from planner.analysis.placement.model import instance_names
 from planner.change_plan.work import UpdateVmVersions
+from planner.engine.analysis.placement.model import instance_names
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.guest_os import parse_guest_os
 from planner.engine.core.plan import Plan, at_least

@@ -3,10 +3,10 @@
 from dataclasses import dataclass
 from itertools import takewhile
 
-from planner.analysis.placement.live_migration import can_live_migrate
 from planner.change_plan.kept_hosts.work import EnableCompatibility, ReuseHost
 from planner.change_plan.model import ChangePlan, Task, task_numbers
 from planner.change_plan.work import RemoveNode, RetireHosts
+from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.grouping import by_key
 

@@ -3,12 +3,12 @@
 import argparse
 
 import clusterwright
-from planner.analysis.failures.components import KINDS
 from planner.cli import capacity
 from planner.cli.failures import loss_lines, matrix_lines
 from planner.cli.files import read_plan
 from planner.cli.options import add_format_option, add_plan_argument
 from planner.cli.output import OK, print_json, print_lines
+from planner.engine.analysis.failures.components import KINDS
 from planner.engine.core.labels import version_name
 from planner.validation.forecast import OUTCOME_WORDS, ExpectedOutcome, Forecast, forecast
 

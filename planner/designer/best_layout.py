@@ -8,8 +8,6 @@ from collections import Counter
 from functools import lru_cache
 from typing import NamedTuple
 
-from planner.analysis.network_layout.nics import slots
-from planner.analysis.network_layout.requirements import MIN_NICS
 from planner.designer.edit import Edit
 from planner.designer.mixed_speeds import slow_ports
 from planner.designer.port_layout import FAST_GBPS
@@ -32,6 +30,8 @@ from planner.designer.stages import (
 from planner.designer.wiring import (
     duties,
 )
+from planner.engine.analysis.network_layout.nics import slots
+from planner.engine.analysis.network_layout.requirements import MIN_NICS
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Directory, Network, Nic, Node, Storage, Switch
 from planner.rules import Level, check

@@ -6,11 +6,11 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import cast
 
-from planner.analysis.network_layout.proposed_addresses import without_new_conflicts
-from planner.analysis.new_cluster import array_port_clashes, is_new_cluster, kept_arrays
 from planner.designer import planned_changes
 from planner.designer.new_servers import with_usual_node_count
 from planner.designer.planned_changes import ChangeError
+from planner.engine.analysis.network_layout.proposed_addresses import without_new_conflicts
+from planner.engine.analysis.new_cluster import array_port_clashes, is_new_cluster, kept_arrays
 from planner.engine.core.faults import ArgumentError, check_choice
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.labels import version_name

@@ -9,8 +9,6 @@ from dataclasses import replace
 from functools import cache
 from string import ascii_uppercase
 
-from planner.analysis.network_layout.cables import TO_CLIENTS, is_cabled_directly, port_groups
-from planner.analysis.network_layout.requirements import storage_kind
 from planner.designer.edit import Edit
 from planner.designer.nic_cards import nic_kind
 from planner.designer.port_layout import PATHS, Wiring, has_virtual_nics, with_storage_apart
@@ -32,6 +30,12 @@ from planner.designer.stages.storage import POOL
 from planner.designer.stages.switches import storage_switches
 from planner.designer.teaming import teaming_of, usual_teaming
 from planner.designer.wiring import without_stale_cables
+from planner.engine.analysis.network_layout.cables import (
+    TO_CLIENTS,
+    is_cabled_directly,
+    port_groups,
+)
+from planner.engine.analysis.network_layout.requirements import storage_kind
 from planner.engine.core.array_types import uses_single_subnet
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan

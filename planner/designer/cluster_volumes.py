@@ -8,18 +8,18 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import count
 
-from planner.analysis.capacity.array_space import unallocated_gib, volumes_by_array
-from planner.analysis.capacity.storage_need import interim_sizes
-from planner.analysis.new_cluster import (
+from planner.designer.assumptions import with_guesses_of
+from planner.designer.edit import Values
+from planner.designer.new_volumes import space_taken_gib, successor_sizes, with_new_volumes
+from planner.designer.stages.storage import POOL
+from planner.engine.analysis.capacity.array_space import unallocated_gib, volumes_by_array
+from planner.engine.analysis.capacity.storage_need import interim_sizes
+from planner.engine.analysis.new_cluster import (
     can_hand_over,
     inherited_volumes,
     is_new_cluster,
     kept_arrays,
 )
-from planner.designer.assumptions import with_guesses_of
-from planner.designer.edit import Values
-from planner.designer.new_volumes import space_taken_gib, successor_sizes, with_new_volumes
-from planner.designer.stages.storage import POOL
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import renamed_baseline
 from planner.engine.core.derived_values import default_vm_path

@@ -7,8 +7,6 @@ For example, "With two power supplies, a server keeps running" is hidden once a 
 
 from collections.abc import Callable, Iterable
 
-from planner.analysis.capacity.volume_space import volume_spaces
-from planner.analysis.connections.switch_links import switch_links, uplinks
 from planner.designer.decision_reasons import DECISION_TEXTS, DECISIONS
 from planner.designer.reasons import (
     ESTIMATED_VCPUS,
@@ -21,6 +19,8 @@ from planner.designer.reasons import (
 from planner.designer.stages.capacity import arrays_fit, pool_fits
 from planner.designer.stages.kept_hosts import needs_compatibility
 from planner.designer.stages.servers import memory_fits, vcpus_fit
+from planner.engine.analysis.capacity.volume_space import volume_spaces
+from planner.engine.analysis.connections.switch_links import switch_links, uplinks
 from planner.engine.core.assumptions import reason_key
 from planner.engine.core.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
 from planner.engine.core.plan import VERSIONS, Plan

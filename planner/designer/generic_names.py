@@ -8,9 +8,9 @@ import re
 from collections.abc import Iterable
 from dataclasses import replace
 
-from planner.analysis.network_layout.networks import free_name
 from planner.designer.questions.identity import with_renamed_nodes
 from planner.designer.wiring import VM_NETWORK
+from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.core.derived_values import default_title
 from planner.engine.core.far_ends import PORT_LISTS
 from planner.engine.core.name_series import free_names

@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 
-from planner.analysis.several_clusters import names_in_use
 from planner.designer.questions.identity import with_renamed_nodes
+from planner.engine.analysis.several_clusters import names_in_use
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.computer_names import computer_name
 from planner.engine.core.kept_hosts import kept_hosts, kept_node_names

@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.analysis.network_layout.nics import with_nics
 from planner.designer.assumptions import assume_changes, with_current_reasons
 from planner.designer.edit import Edit
 from planner.designer.stage import run_stages
@@ -15,6 +14,7 @@ from planner.designer.stages import (
     vm_networks,
 )
 from planner.designer.wiring import extend_layout, has_entered_addresses
+from planner.engine.analysis.network_layout.nics import with_nics
 from planner.engine.core.plan import Plan
 from planner.engine.core.renaming import without_broken_references
 

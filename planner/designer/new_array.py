@@ -9,8 +9,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import cycle
 
-from planner.analysis.connections.storage_paths import array_cables
-from planner.analysis.network_layout.cables import switches_of
 from planner.designer.assumptions import assume_changes
 from planner.designer.design import record_edit
 from planner.designer.edit import Edit
@@ -21,6 +19,8 @@ from planner.designer.stages.capacity import SMALL_VOLUMES_GIB
 from planner.designer.stages.controllers import ports_for_controllers
 from planner.designer.stages.storage import BLOCK_STORAGE, SIDES
 from planner.designer.successors import with_direct_cables_moved, with_own_addresses
+from planner.engine.analysis.connections.storage_paths import array_cables
+from planner.engine.analysis.network_layout.cables import switches_of
 from planner.engine.core.accepted_findings import remove_accepted
 from planner.engine.core.array_types import uses_single_subnet
 from planner.engine.core.assumptions import is_assumed

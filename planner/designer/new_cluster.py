@@ -7,13 +7,13 @@ makes it unnecessary. A clash that the user enters in between is left for the ru
 import re
 from collections.abc import Sequence
 
-from planner.analysis.new_cluster import is_new_cluster
-from planner.analysis.several_clusters import names_in_use
 from planner.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.designer.cluster_volumes import with_own_volumes, with_volumes_of_today
 from planner.designer.move_defaults import with_move_defaults, with_usual_validation
 from planner.designer.port_speeds import follow_direct_links
 from planner.designer.successors import with_free_addresses, with_own_names
+from planner.engine.analysis.new_cluster import is_new_cluster
+from planner.engine.analysis.several_clusters import names_in_use
 from planner.engine.core.assumptions import follow_assumed, is_assumed
 from planner.engine.core.name_series import successor_name
 from planner.engine.core.paths import find_value, parts_at, with_value

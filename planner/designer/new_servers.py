@@ -8,8 +8,6 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from statistics import mode
 
-from planner.analysis.network_layout.cables import is_cabled_directly, port_groups
-from planner.analysis.new_cluster import is_new_cluster, replaces_all_servers
 from planner.designer.assumptions import assume_changes
 from planner.designer.design import record_edit
 from planner.designer.edit import Edit
@@ -25,6 +23,8 @@ from planner.designer.stages.capacity import DRIVES
 from planner.designer.stages.nodes import FEATURES
 from planner.designer.stages.storage import POOL
 from planner.designer.successors import with_direct_cables_moved, with_own_addresses
+from planner.engine.analysis.network_layout.cables import is_cabled_directly, port_groups
+from planner.engine.analysis.new_cluster import is_new_cluster, replaces_all_servers
 from planner.engine.core.accepted_findings import remove_accepted
 from planner.engine.core.assumptions import confirm
 from planner.engine.core.baseline import existing_device

@@ -3,10 +3,10 @@
 from collections.abc import Collection
 from dataclasses import replace
 
-from planner.analysis.connections.storage_paths import stack_of
 from planner.designer.assumptions import assume_changes
 from planner.designer.second_room import LINK_CABLES
 from planner.designer.stages.switches import switch_features
+from planner.engine.analysis.connections.storage_paths import stack_of
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan

@@ -3,9 +3,9 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from planner.analysis.capacity.volume_space import corrected_loads
 from planner.designer.assumptions import assume_changes, with_entered
 from planner.designer.edit import Values
+from planner.engine.analysis.capacity.volume_space import corrected_loads
 from planner.engine.core.accepted_findings import remove_accepted
 from planner.engine.core.derived_values import default_vm_path
 from planner.engine.core.name_series import successor_name

@@ -1,11 +1,11 @@
 """Applies a change to the nodes that a correction has added to Today."""
 
-from planner.analysis.new_cluster import replaces_all_servers
 from planner.designer.kept_or_new import new_devices_of
 from planner.designer.new_servers import with_usual_node_count
 from planner.designer.node_copies import with_node_count
 from planner.designer.planned_changes import add_node, node_obstacle
 from planner.designer.successors import with_free_addresses
+from planner.engine.analysis.new_cluster import replaces_all_servers
 from planner.engine.core.baseline import existing_device, start_change
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Node

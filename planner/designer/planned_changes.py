@@ -5,8 +5,6 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from planner.analysis.connections.storage_paths import array_cables
-from planner.analysis.new_cluster import is_new_cluster
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.assumptions import assume_changes
 from planner.designer.move_defaults import with_usual_validation
@@ -26,6 +24,8 @@ from planner.designer.stages.inherited_settings import (
 )
 from planner.designer.stages.kept_array import has_ports_for_another_node
 from planner.designer.stages.storage import POOL
+from planner.engine.analysis.connections.storage_paths import array_cables
+from planner.engine.analysis.new_cluster import is_new_cluster
 from planner.engine.core.baseline import existing_device
 from planner.engine.core.faults import InputError
 from planner.engine.core.labels import version_name

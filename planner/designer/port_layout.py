@@ -10,12 +10,12 @@ from itertools import combinations
 from string import ascii_uppercase
 from typing import Any, NamedTuple
 
-from planner.analysis.network_layout.hosts import SWITCH_NAME, new_switch
-from planner.analysis.network_layout.networks import free_name
-from planner.analysis.network_layout.requirements import storage_kind
 from planner.designer.nic_cards import NicKind, nic_kind
 from planner.designer.port_traffic import TRAFFIC, Ports, Traffic, is_storage_path
 from planner.designer.teaming import with_teaming
+from planner.engine.analysis.network_layout.hosts import SWITCH_NAME, new_switch
+from planner.engine.analysis.network_layout.networks import free_name
+from planner.engine.analysis.network_layout.requirements import storage_kind
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.renaming import rename_all_references

@@ -7,14 +7,14 @@ traffic is read from the virtual switches, and all other traffic from the hosts'
 from collections import defaultdict
 from collections.abc import Iterator
 
-from planner.analysis.network_layout.cables import (
+from planner.designer.nic_cards import has_like_cards
+from planner.designer.teaming import switches_open_to_vms
+from planner.engine.analysis.network_layout.cables import (
     TO_CLIENTS,
     is_cabled_directly,
     port_groups,
 )
-from planner.analysis.network_layout.requirements import storage_kind
-from planner.designer.nic_cards import has_like_cards
-from planner.designer.teaming import switches_open_to_vms
+from planner.engine.analysis.network_layout.requirements import storage_kind
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import has_like_rooms

@@ -11,11 +11,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, Literal, NamedTuple
 
-from planner.analysis.network_layout import Variant
-from planner.analysis.network_layout.cables import STORAGE, TO_CLIENTS
-from planner.analysis.network_layout.networks import cluster_use_of
-from planner.analysis.network_layout.nics import nics_in_use, slots
-from planner.analysis.network_layout.suggestion import suggest_wiring
 from planner.designer.edit import Edit
 from planner.designer.mixed_speeds import wired_on_fast_ports, with_heartbeat_on_slow_port
 from planner.designer.port_layout import Wiring, with_port_layout
@@ -30,6 +25,11 @@ from planner.designer.wiring import (
     unplug,
     with_traffic_settings,
 )
+from planner.engine.analysis.network_layout import Variant
+from planner.engine.analysis.network_layout.cables import STORAGE, TO_CLIENTS
+from planner.engine.analysis.network_layout.networks import cluster_use_of
+from planner.engine.analysis.network_layout.nics import nics_in_use, slots
+from planner.engine.analysis.network_layout.suggestion import suggest_wiring
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan

@@ -4,8 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.analysis.network_layout.networks import free_name
 from planner.designer.assumptions import assume_changes
+from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.core.assumptions import confirm, is_assumed
 from planner.engine.core.copies import copy_as
 from planner.engine.core.name_series import next_name

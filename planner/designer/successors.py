@@ -4,14 +4,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.analysis.connections.direct_cables import direct_partners
-from planner.analysis.network_layout.proposed_addresses import with_addresses
-from planner.analysis.new_cluster import address_clashes, switch_port_clashes
-from planner.analysis.several_clusters import reserved_names
 from planner.designer.assumptions import assume_changes, assume_values
 from planner.designer.edit import Edit
 from planner.designer.port_patterns import PORTS
 from planner.designer.stages.cable_ends import number_switch_ports
+from planner.engine.analysis.connections.direct_cables import direct_partners
+from planner.engine.analysis.network_layout.proposed_addresses import with_addresses
+from planner.engine.analysis.new_cluster import address_clashes, switch_port_clashes
+from planner.engine.analysis.several_clusters import reserved_names
 from planner.engine.core.accepted_findings import remove_accepted
 from planner.engine.core.assumptions import follow_assumed, is_assumed
 from planner.engine.core.baseline import DEVICE_LISTS, existing_device, retired_devices

@@ -3,13 +3,13 @@
 from collections.abc import Callable
 from dataclasses import replace
 
-from planner.analysis.new_cluster import replaces_all_servers
 from planner.designer.assumptions import with_entered
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.kept_or_new import new_devices_of, predecessors
 from planner.designer.node_copies import with_node_count
 from planner.designer.planned_changes import add_nodes, replace_servers
 from planner.designer.port_patterns import PORTS
+from planner.engine.analysis.new_cluster import replaces_all_servers
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import DEVICE_LISTS, Device, retired_devices, start_change
 from planner.engine.core.edit_merge import merge_edits

@@ -4,10 +4,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from planner.analysis.network_layout.hosts import new_switch
-from planner.analysis.network_layout.networks import free_name
-from planner.analysis.network_layout.requirements import switch_team_of
 from planner.designer.edit import Edit
+from planner.engine.analysis.network_layout.hosts import new_switch
+from planner.engine.analysis.network_layout.networks import free_name
+from planner.engine.analysis.network_layout.requirements import switch_team_of
 from planner.engine.core.paths import map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.schema import NicTeam, VirtualSwitch

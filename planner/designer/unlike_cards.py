@@ -9,11 +9,11 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.analysis.network_layout.cables import PortGroup, is_cabled_directly, port_groups
 from planner.designer.nic_cards import card_signature, has_like_cards, nic_kind
 from planner.designer.port_layout import PATHS, has_virtual_nics
 from planner.designer.port_traffic import fits_one_table, has_direct_nics
 from planner.designer.questions.question import AnswersError
+from planner.engine.analysis.network_layout.cables import PortGroup, is_cabled_directly, port_groups
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.kept_hosts import kept_node_names

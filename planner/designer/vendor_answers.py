@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.analysis.connections.port_speeds import array_link_speed
-from planner.analysis.connections.storage_paths import has_direct_cables
+from planner.engine.analysis.connections.port_speeds import array_link_speed
+from planner.engine.analysis.connections.storage_paths import has_direct_cables
 from planner.engine.core.hardware import model_name
 from planner.engine.core.model_changes import is_other_model
 from planner.engine.core.paths import Names, map_parts

@@ -5,15 +5,15 @@ from dataclasses import replace
 from math import inf
 from typing import Any, NamedTuple
 
-from planner.analysis.network_layout.addresses import with_migration_networks
-from planner.analysis.network_layout.cables import STORAGE, port_groups
-from planner.analysis.network_layout.networks import with_weights
-from planner.analysis.network_layout.nics import nics_in_use
-from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
-from planner.analysis.network_layout.suggestion import suggest_wiring
 from planner.designer.edit import Edit
 from planner.designer.nic_cards import nic_kind
 from planner.designer.port_patterns import NICS
+from planner.engine.analysis.network_layout.addresses import with_migration_networks
+from planner.engine.analysis.network_layout.cables import STORAGE, port_groups
+from planner.engine.analysis.network_layout.networks import with_weights
+from planner.engine.analysis.network_layout.nics import nics_in_use
+from planner.engine.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
+from planner.engine.analysis.network_layout.suggestion import suggest_wiring
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.renaming import without_broken_references

@@ -6,27 +6,27 @@ its own cable, a ``Node`` stands for its BMC's cable, and a ``Switch`` for a lin
 
 from typing import NamedTuple
 
-from planner.analysis.connections.cable_labels import DEFAULT_PATTERN
-from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
-from planner.analysis.connections.cables import (
-    CLIENT_NETWORK,
-    cables as cables_by_port,
-    device_at_other_end,
-)
-from planner.analysis.connections.direct_cables import (
-    direct_partners,
-    second_ends,
-    spare_array_ports,
-)
-from planner.analysis.connections.port_numbers import ports_by_switch
-from planner.analysis.connections.port_speeds import port_speed
-from planner.analysis.connections.racks import Device, in_rack_order
 from planner.documents.build_steps.beside_cluster import printed_plan
 from planner.documents.build_steps.switch_ports import (
     carried_networks,
     vlan_and_name,
 )
 from planner.documents.chapters.configuration import switch_port_text
+from planner.engine.analysis.connections.cable_labels import DEFAULT_PATTERN
+from planner.engine.analysis.connections.cabled_ports import CabledPort, cabled_ports
+from planner.engine.analysis.connections.cables import (
+    CLIENT_NETWORK,
+    cables as cables_by_port,
+    device_at_other_end,
+)
+from planner.engine.analysis.connections.direct_cables import (
+    direct_partners,
+    second_ends,
+    spare_array_ports,
+)
+from planner.engine.analysis.connections.port_numbers import ports_by_switch
+from planner.engine.analysis.connections.port_speeds import port_speed
+from planner.engine.analysis.connections.racks import Device, in_rack_order
 from planner.engine.core.formatting import UNDECIDED
 from planner.engine.core.grouping import by_key
 from planner.engine.core.host_ports import card_text, is_direct

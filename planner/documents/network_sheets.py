@@ -2,14 +2,14 @@
 
 from typing import NamedTuple
 
-from planner.analysis.connections.storage_paths import paths
-from planner.analysis.connections.subnets import subnet_uses
-from planner.analysis.connections.switch_links import switch_links
-from planner.analysis.connections.switch_networks import link_networks
 from planner.documents.prerequisites.network import ROCE_SHEET
 from planner.documents.prerequisites.openings import openings
 from planner.documents.prerequisites.switch_links import carries_roce
 from planner.documents.turn_column import with_turn_column
+from planner.engine.analysis.connections.storage_paths import paths
+from planner.engine.analysis.connections.subnets import subnet_uses
+from planner.engine.analysis.connections.switch_links import switch_links
+from planner.engine.analysis.connections.switch_networks import link_networks
 from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
 from planner.engine.core.name_ranges import name_ranges, natural_sorted

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
-from planner.analysis.connections.racks import Device, height_of
+from planner.engine.analysis.connections.racks import Device, height_of
 from planner.engine.core.backup import sells_backup
 from planner.engine.core.hosted_arrays import physical_arrays
 from planner.engine.core.known_hardware.servers import find_server

@@ -4,11 +4,16 @@ A build must neither recable this hardware nor make it fail. It is what a change
 baseline, or the switches and storage that the client of a migration owns.
 """
 
-from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
-from planner.analysis.connections.port_numbers import SwitchPort, ports_by_switch
-from planner.analysis.connections.storage_paths import stack_of
-from planner.analysis.connections.switch_links import SwitchLink, Uplink, switch_links, uplinks
-from planner.analysis.failures import Component
+from planner.engine.analysis.connections.cabled_ports import CabledPort, cabled_ports
+from planner.engine.analysis.connections.port_numbers import SwitchPort, ports_by_switch
+from planner.engine.analysis.connections.storage_paths import stack_of
+from planner.engine.analysis.connections.switch_links import (
+    SwitchLink,
+    Uplink,
+    switch_links,
+    uplinks,
+)
+from planner.engine.analysis.failures import Component
 from planner.engine.core.baseline import Device, devices, existing_device, renamed_baseline
 from planner.engine.core.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan

@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.capacity.array_space import is_calculated_minimum
-from planner.analysis.capacity.guessed_demands import is_too_small_without_guesses
-from planner.analysis.connections.cable_counts import MEDIA
-from planner.analysis.connections.file_servers import needs_lan_connection
-from planner.analysis.connections.port_speeds import array_link_speed, array_speed
-from planner.analysis.connections.storage_paths import has_direct_cables
+from planner.engine.analysis.capacity.array_space import is_calculated_minimum
+from planner.engine.analysis.capacity.guessed_demands import is_too_small_without_guesses
+from planner.engine.analysis.connections.cable_counts import MEDIA
+from planner.engine.analysis.connections.file_servers import needs_lan_connection
+from planner.engine.analysis.connections.port_speeds import array_link_speed, array_speed
+from planner.engine.analysis.connections.storage_paths import has_direct_cables
 from planner.engine.core.formatting import (
     gbps,
     pluralize,

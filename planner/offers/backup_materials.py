@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.backup_storage import backup_tb, second_copy_tb
+from planner.engine.analysis.backup_storage import backup_tb, second_copy_tb
 from planner.engine.core.backup import sells_backup, sold_protection, without_backup_vm
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import total_load

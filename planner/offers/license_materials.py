@@ -3,9 +3,13 @@
 from collections import Counter
 from collections.abc import Iterator
 
-from planner.analysis.capacity.license_versions import oldest_license_version
-from planner.analysis.capacity.licenses import guests_per_license_set, licenses, max_guests_by_node
-from planner.analysis.capacity.owned_licenses import cores_for_growth, retires_servers
+from planner.engine.analysis.capacity.license_versions import oldest_license_version
+from planner.engine.analysis.capacity.licenses import (
+    guests_per_license_set,
+    licenses,
+    max_guests_by_node,
+)
+from planner.engine.analysis.capacity.owned_licenses import cores_for_growth, retires_servers
 from planner.engine.core.assumptions import has_assumed_growth
 from planner.engine.core.formatting import (
     and_list,

@@ -4,9 +4,9 @@ import math
 from collections import Counter
 from collections.abc import Mapping
 
-from planner.analysis.capacity.license_needs import LicenseNeed
-from planner.analysis.capacity.licenses import desktops
-from planner.analysis.capacity.owned_licenses import licensed_cluster, planned_shortfalls
+from planner.engine.analysis.capacity.license_needs import LicenseNeed
+from planner.engine.analysis.capacity.licenses import desktops
+from planner.engine.analysis.capacity.owned_licenses import licensed_cluster, planned_shortfalls
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.guessed_hardware import owns_servers

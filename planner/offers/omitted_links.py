@@ -2,13 +2,13 @@
 
 from collections.abc import Iterable, Iterator
 
-from planner.analysis.connections.cable_counts import (
+from planner.engine.analysis.connections.cable_counts import (
     CableKind,
     Medium,
 )
-from planner.analysis.connections.joining_links import joining_links, split_fabrics
-from planner.analysis.connections.port_speeds import switch_speed
-from planner.analysis.connections.switch_networks import (
+from planner.engine.analysis.connections.joining_links import joining_links, split_fabrics
+from planner.engine.analysis.connections.port_speeds import switch_speed
+from planner.engine.analysis.connections.switch_networks import (
     lacks_link,
     switches_by_network,
 )

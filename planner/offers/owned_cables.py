@@ -4,10 +4,10 @@ from collections import Counter
 from dataclasses import replace
 from functools import partial
 
-from planner.analysis.connections.cable_counts import CableKind, cable_counts, count_cables
-from planner.analysis.connections.cabled_ports import BMC, CabledPort
-from planner.analysis.connections.direct_cables import direct_partners
-from planner.analysis.failures.components import powered_components
+from planner.engine.analysis.connections.cable_counts import CableKind, cable_counts, count_cables
+from planner.engine.analysis.connections.cabled_ports import BMC, CabledPort
+from planner.engine.analysis.connections.direct_cables import direct_partners
+from planner.engine.analysis.failures.components import powered_components
 from planner.engine.core.baseline import existing_device, retired_devices
 from planner.engine.core.ownership import added_cards
 from planner.engine.core.paths import part_at

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.analysis.failures.phrases import names_text
+from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.core.added_parts import is_uncertified
 from planner.engine.core.baseline import (
     Device,

@@ -3,14 +3,14 @@
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
-from planner.analysis.connections.cable_counts import (
+from planner.engine.analysis.connections.cable_counts import (
     CableKind,
     Purpose,
     cable_counts,
 )
-from planner.analysis.connections.port_overlap import port_overlap
-from planner.analysis.connections.switch_links import switch_links
-from planner.analysis.connections.switch_networks import (
+from planner.engine.analysis.connections.port_overlap import port_overlap
+from planner.engine.analysis.connections.switch_links import switch_links
+from planner.engine.analysis.connections.switch_networks import (
     frame_bytes,
     lacking_uplink,
     needs_flow_control,

@@ -5,10 +5,14 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from planner.analysis.connections.cable_counts import CableKind, cable_kinds, switch_port_counts
-from planner.analysis.connections.joining_links import CABLES_PER_LINK
-from planner.analysis.connections.port_speeds import port_speed
-from planner.analysis.connections.switch_networks import linked_groups
+from planner.engine.analysis.connections.cable_counts import (
+    CableKind,
+    cable_kinds,
+    switch_port_counts,
+)
+from planner.engine.analysis.connections.joining_links import CABLES_PER_LINK
+from planner.engine.analysis.connections.port_speeds import port_speed
+from planner.engine.analysis.connections.switch_networks import linked_groups
 from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key

@@ -5,9 +5,9 @@ Which of these links are used depends on the order of the tasks, which can chang
 
 from collections import Counter
 
-from planner.analysis.connections.cable_counts import CableKind
-from planner.analysis.connections.port_speeds import switch_speed
-from planner.analysis.new_cluster import is_new_cluster
+from planner.engine.analysis.connections.cable_counts import CableKind
+from planner.engine.analysis.connections.port_speeds import switch_speed
+from planner.engine.analysis.new_cluster import is_new_cluster
 from planner.engine.core.baseline import existing_device, retired_devices
 from planner.engine.core.plan import Plan
 

@@ -7,8 +7,8 @@ cluster would, and is shown before them.
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
-from planner.analysis.failures.phrases import names_text
 from planner.designer.port_layout import FAST_GBPS
+from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.core.formatting import gbps, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.guessed_hardware import guessed_topics

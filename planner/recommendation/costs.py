@@ -6,7 +6,7 @@ the proportions matter. They are estimates, not taken from any vendor's price li
 
 from collections.abc import Sequence
 
-from planner.analysis.capacity.owned_licenses import in_edition
+from planner.engine.analysis.capacity.owned_licenses import in_edition
 from planner.engine.core.added_parts import cards_of
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan

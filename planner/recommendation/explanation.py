@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from itertools import takewhile
 
-from planner.analysis.capacity.memory import memory_after_failures
+from planner.engine.analysis.capacity.memory import memory_after_failures
 from planner.engine.core.assumptions import has_assumed_growth
 from planner.engine.core.formatting import gib, pluralize
 from planner.engine.core.plan import Plan

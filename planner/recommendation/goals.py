@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from planner.analysis.network_atc import uses_network_atc
+from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.baseline import devices
 from planner.engine.core.plan import Plan
 from planner.recommendation.server_age import is_past_upgrading

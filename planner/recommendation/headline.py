@@ -1,8 +1,8 @@
 """Sums up the assessment of a running cluster in one line."""
 
-from planner.analysis.failures import Component, simulate_failure
-from planner.analysis.failures.current_faults import already_down
-from planner.analysis.failures.effects import Outage
+from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.analysis.failures.current_faults import already_down
+from planner.engine.analysis.failures.effects import Outage
 from planner.engine.core.formatting import date, pluralize
 from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.health import current_faults, fault_heading, was_found_healthy

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from planner.analysis.capacity.license_needs import MAX_STANDARD_SETS
+from planner.engine.analysis.capacity.license_needs import MAX_STANDARD_SETS
 from planner.engine.core.baseline import retired_devices
 from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from planner.analysis.failures.phrases import names_text
+from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.core.known_hardware.nodes import is_old
 from planner.engine.core.plan import Plan, at_least
 

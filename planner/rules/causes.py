@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, NamedTuple
 
-from planner.analysis.connections.storage_paths import (
+from planner.engine.analysis.connections.storage_paths import (
     fabric_of,
     stack_members,
     stack_of,
     storage_ports,
 )
-from planner.analysis.failures.single_points import single_points
+from planner.engine.analysis.failures.single_points import single_points
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan

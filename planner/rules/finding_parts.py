@@ -2,8 +2,8 @@
 
 from collections.abc import Iterable, Iterator
 
-from planner.analysis.connections.storage_paths import storage_ports
-from planner.analysis.failures.single_points import single_points, storage_network_points
+from planner.engine.analysis.connections.storage_paths import storage_ports
+from planner.engine.analysis.failures.single_points import single_points, storage_network_points
 from planner.engine.core.host_ports import ports
 from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan

@@ -1,6 +1,6 @@
 """Turns a shortage that only the assumed growth or vCPU limit causes into an open question."""
 
-from planner.analysis.capacity.guessed_demands import LIMIT, eased
+from planner.engine.analysis.capacity.guessed_demands import LIMIT, eased
 from planner.engine.core.plan import Plan
 from planner.rules.base import Problem, Rule, Unknown
 

@@ -12,7 +12,7 @@ from planner.paths import PACKAGE, source_files
 from planner.rules.base import PACK_DATE
 
 PACK_FOLDERS = (
-    "planner/analysis",
+    "planner/engine/analysis",
     "planner/engine/core",
     "planner/data",
     "planner/engine/former_wording",

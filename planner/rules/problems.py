@@ -4,11 +4,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import IntEnum, auto
 
-from planner.analysis.connections.storage_paths import stack_of
-from planner.analysis.failures.assessment import assess
-from planner.analysis.failures.components import Component
-from planner.analysis.failures.single_points import worse_than_failover
-from planner.analysis.failures.vm_outcomes import SharedResults
+from planner.engine.analysis.connections.storage_paths import stack_of
+from planner.engine.analysis.failures.assessment import assess
+from planner.engine.analysis.failures.components import Component
+from planner.engine.analysis.failures.single_points import worse_than_failover
+from planner.engine.analysis.failures.vm_outcomes import SharedResults
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
 from planner.rules.base import Level

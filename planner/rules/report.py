@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 from functools import cached_property
 from typing import Any, Literal
 
-from planner.analysis.capacity.guessed_demands import eased, with_easing_of, with_limit
+from planner.engine.analysis.capacity.guessed_demands import eased, with_easing_of, with_limit
 from planner.engine.core.faults import check_choice
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from planner.analysis.requirements import Answer, AnsweredRequirement, answer_requirement
+from planner.engine.analysis.requirements import Answer, AnsweredRequirement, answer_requirement
 from planner.engine.core.formatting import pluralize
 from planner.engine.schema import Requirement
 from planner.rules.base import RULES, Level

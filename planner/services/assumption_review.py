@@ -5,7 +5,7 @@ from typing import TypeVar
 
 from django.db import transaction
 
-from planner.analysis.failures.components import powered_components
+from planner.engine.analysis.failures.components import powered_components
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, StorageArray, Switch
 from planner.models import ClientReply, Plan as PlanRow, User

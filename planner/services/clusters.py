@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from django.db import transaction
 
-from planner.analysis.capacity.owned_licenses import divide_licenses
+from planner.engine.analysis.capacity.owned_licenses import divide_licenses
 from planner.engine.core.baseline import without_baseline
 from planner.engine.core.plan import Plan
 from planner.models import Plan as PlanRow, User

@@ -5,16 +5,16 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
 
-from planner.analysis.capacity.license_needs import LicenseNeed, with_windows
-from planner.analysis.capacity.license_versions import license_version
-from planner.analysis.capacity.licenses import (
+from planner.engine.analysis.capacity.license_needs import LicenseNeed, with_windows
+from planner.engine.analysis.capacity.license_versions import license_version
+from planner.engine.analysis.capacity.licenses import (
     RIGHTS_OF_STANDARD,
     NodeLicenses,
     licenses,
     node_licenses,
     with_growth,
 )
-from planner.analysis.capacity.owned_licenses import shortfalls
+from planner.engine.analysis.capacity.owned_licenses import shortfalls
 from planner.engine.core.ownership import with_ownership
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Node, Vm

@@ -3,8 +3,8 @@
 from dataclasses import replace
 from typing import Any
 
-from planner.analysis.capacity.license_needs import MAX_STANDARD_SETS
-from planner.analysis.capacity.licenses import RIGHTS_OF_STANDARD
+from planner.engine.analysis.capacity.license_needs import MAX_STANDARD_SETS
+from planner.engine.analysis.capacity.licenses import RIGHTS_OF_STANDARD
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.known_hardware.nodes import (
     fitting_sockets,

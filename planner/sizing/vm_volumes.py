@@ -6,7 +6,7 @@ from dataclasses import replace
 from itertools import filterfalse
 from string import digits
 
-from planner.analysis.capacity.saved_state import saved_state_gib
+from planner.engine.analysis.capacity.saved_state import saved_state_gib
 from planner.engine.core.vms import split_by_volume
 from planner.engine.schema import Vm
 

@@ -12,7 +12,7 @@ from dataclasses import replace
 from fnmatch import translate
 from typing import NamedTuple
 
-from planner.analysis.waves import ORDER, MoveGroup
+from planner.engine.analysis.waves import ORDER, MoveGroup
 from planner.engine.core.appliance_names import BACKUP, VMWARE_OWN
 from planner.engine.core.grouping import by_key
 from planner.engine.schema import Application

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Self
 
-from planner.analysis.placement.model import instance_names
+from planner.engine.analysis.placement.model import instance_names
 from planner.engine.core.appliance_names import WITH_VMWARE, is_appliance
 from planner.engine.core.plan import Plan, with_migration
 from planner.engine.core.references import reference_faults

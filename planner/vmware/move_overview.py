@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from planner.analysis.capacity.owned_licenses import divide_licenses
+from planner.engine.analysis.capacity.owned_licenses import divide_licenses
 from planner.engine.core.plan import Plan
 from planner.engine.core.price_list import ListedPrice
 from planner.engine.core.vm_origins import rows_of

@@ -4,13 +4,13 @@ from dataclasses import dataclass
 
 from django.http import QueryDict
 
-from planner.analysis.failures import (
+from planner.engine.analysis.failures import (
     Component,
     UnknownComponentError,
     components_of,
     parse_components,
 )
-from planner.analysis.failures.components import components_text
+from planner.engine.analysis.failures.components import components_text
 from planner.engine.core.plan import Plan
 
 MAX_SELECTED = 16  # components per URL

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.backup_storage import backup_tb, repository_size
+from planner.engine.analysis.backup_storage import backup_tb, repository_size
 from planner.engine.core.baseline import start_change
 from planner.engine.schema import VmSource
 from planner.rules import check

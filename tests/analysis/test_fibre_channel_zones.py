@@ -5,13 +5,13 @@ import re
 import pytest
 from hypothesis import given, strategies as st
 
-from planner.analysis.connections.fibre_channel_zones import (
+from planner.engine.analysis.connections.fibre_channel_zones import (
     MAX_NAME_LENGTH,
     SwitchNames,
     build_fabric_zones,
     switch_safe_name,
 )
-from planner.analysis.connections.storage_paths import paths_to
+from planner.engine.analysis.connections.storage_paths import paths_to
 from planner.engine.schema import ArrayPort
 from tests.support.builders import (
     a_node,

@@ -4,8 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.network_atc import host_adapter, intents, uses_network_atc, with_network_atc
-from planner.analysis.virtualization_mode import conditions
+from planner.engine.analysis.network_atc import (
+    host_adapter,
+    intents,
+    uses_network_atc,
+    with_network_atc,
+)
+from planner.engine.analysis.virtualization_mode import conditions
 from tests.designs import DESIGNS
 
 

@@ -2,7 +2,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.recovery import (
+from planner.engine.analysis.recovery import (
     duration,
     first_copy_hours,
     hours_to_copy,

@@ -2,7 +2,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.requirements import Answer, answer_requirement
+from planner.engine.analysis.requirements import Answer, answer_requirement
 from planner.engine.schema import RecoveryGroup, Requirement
 from tests.support.builders import a_node, a_plan, a_vm, example, storage
 

@@ -1,6 +1,6 @@
 import pytest
 
-from planner.analysis.several_clusters import addresses_used_twice, names_used_twice
+from planner.engine.analysis.several_clusters import addresses_used_twice, names_used_twice
 from planner.engine.schema import ArrayPort, Storage
 from tests.support.builders import (
     a_network,

@@ -3,14 +3,14 @@
 import pytest
 
 from bench.plans import plan_of
-from planner.analysis.connections.storage_paths import (
+from planner.engine import plan_json
+from planner.engine.analysis.connections.storage_paths import (
     independent_ports,
     network_of,
     paths,
     paths_to,
     storage_ports,
 )
-from planner.engine import plan_json
 from planner.engine.schema import ArrayPort, NicTeam
 from tests.support.builders import (
     EXAMPLES,

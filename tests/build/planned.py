@@ -2,7 +2,6 @@
 
 import ipaddress
 
-from planner.analysis.capacity.storage_pool import pool_drives
 from planner.documents.build_steps.plan_terms import (
     BLOCK,
     csv_folder,
@@ -14,6 +13,7 @@ from planner.documents.build_steps.plan_terms import (
 )
 from planner.documents.build_steps.storage_data import shared_volumes
 from planner.documents.build_steps.vm_data import PRIORITIES, has_tpm, vm_names
+from planner.engine.analysis.capacity.storage_pool import pool_drives
 from planner.engine.core.host_ports import guest_networks, host_networks, uses_weights
 from planner.engine.core.plan import at_least
 from tests.build.drivers import TECHNOLOGIES

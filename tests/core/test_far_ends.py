@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.connections.direct_cables import direct_partners
 from planner.designer.design import design
 from planner.designer.questions.identity import with_renamed_nodes
 from planner.designer.quick_start import quick_start
+from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.core.assumptions import confirm_edited, is_assumed
 from planner.engine.core.baseline import renamed_baseline, start_change
 from planner.engine.core.edit_merge import merge_edits

@@ -7,15 +7,15 @@ from itertools import count
 import pytest
 
 from clusterwright import fail
-from planner.analysis.connections.cables import cables
-from planner.analysis.connections.racks import racks
-from planner.analysis.fault_domains import fault_domains
-from planner.analysis.preferred_site import preferred_site
-from planner.analysis.quorum.sites import site_topology
 from planner.diagrams.cluster import DrawingOptions, draw_cluster, standalone_svg
 from planner.documents.build_plan import build_plan
 from planner.documents.netbox.mapping import netbox_objects
 from planner.engine import plan_json
+from planner.engine.analysis.connections.cables import cables
+from planner.engine.analysis.connections.racks import racks
+from planner.engine.analysis.fault_domains import fault_domains
+from planner.engine.analysis.preferred_site import preferred_site
+from planner.engine.analysis.quorum.sites import site_topology
 from planner.engine.core.references import reference_faults
 from planner.engine.core.renaming import canonical
 from planner.engine.schema import SiteLink

@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.capacity.volume_space import volume_spaces
 from planner.designer.answering import answers_of, change_answers, derive
 from planner.designer.quick_start import quick_start
+from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.core.assumptions import assumed_places, confirm_edited
 from planner.engine.core.vms import volumes_of
 from planner.engine.schema import Vm, VmDisk

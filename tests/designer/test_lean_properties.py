@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.analysis.placement import place_after_failure
+from planner.engine.analysis.placement import place_after_failure
 from planner.rules import check
 from planner.rules.report import GRAVE
 from tests.support.clusters import seeded

@@ -5,10 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.several_clusters import addresses_used_twice, names_used_twice
 from planner.designer.answering import answers_of, change_answers, derive
 from planner.designer.chosen_servers import Site, with_whole_plan
 from planner.designer.questions.question import AnswersError
+from planner.engine.analysis.several_clusters import addresses_used_twice, names_used_twice
 from planner.engine.core.assumptions import confirm_edited
 from planner.rules import check
 from planner.sizing.server_choice import compare_servers

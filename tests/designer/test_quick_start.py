@@ -2,7 +2,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.placement.tolerance import placement_tolerance
 from planner.designer.answering import derive
 from planner.designer.questions.answers import default_answers
 from planner.designer.questions.question import AnswersError
@@ -10,6 +9,7 @@ from planner.designer.quick_start import quick_start
 from planner.designer.reasons import REASONS
 from planner.designer.stages.vms import vm_row
 from planner.engine import plan_json
+from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.paths import path
 from planner.engine.core.value_changes import changes

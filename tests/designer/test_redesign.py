@@ -4,12 +4,12 @@ from dataclasses import asdict, replace
 
 import pytest
 
-from planner.analysis.network_layout.cables import is_cabled_directly, port_groups
 from planner.designer.answering import answers_of, change_answers, with_design
 from planner.designer.port_traffic import ports_of
 from planner.designer.questions.cards import added_card
 from planner.designer.stages.vms import vm_row
 from planner.engine import plan_json
+from planner.engine.analysis.network_layout.cables import is_cabled_directly, port_groups
 from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.paths import replace_at
 from planner.engine.core.plan import Plan

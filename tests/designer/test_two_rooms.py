@@ -4,8 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.failures import simulate_failure
-from planner.analysis.failures.components import Component
 from planner.change_plan import change_plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.assumptions import with_entered
@@ -13,6 +11,8 @@ from planner.designer.design import as_entered, design
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.rooms import UNNAMED
 from planner.designer.quick_start import quick_start
+from planner.engine.analysis.failures import simulate_failure
+from planner.engine.analysis.failures.components import Component
 from planner.engine.core.paths import with_value
 from planner.rules import check
 from planner.rules.report import FAULTS

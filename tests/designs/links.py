@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.analysis.connections.switch_networks import faces_client, switches_by_network
+from planner.engine.analysis.connections.switch_networks import faces_client, switches_by_network
 
 # These modules reach each other only through the switches above them.
 END_HOST_MODULES = ("Cisco UCS", "HP Virtual Connect")

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.connections.cabled_ports import cabled_ports
-from planner.analysis.connections.racks import racks
 from planner.documents.build_steps import steps
 from planner.documents.chapters.procedures import procedures
 from planner.documents.chapters.storage import array_table
+from planner.engine.analysis.connections.cabled_ports import cabled_ports
+from planner.engine.analysis.connections.racks import racks
 from planner.engine.core.hosted_arrays import host_of, is_hosted, mirror_networks
 from planner.engine.schema import ArrayPort
 from planner.rules.base import Unknown

@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.failures import failure_matrix
 from planner.designer.quick_start import quick_start
 from planner.designer.topic_values import guests
 from planner.documents.cable_sheet import cables
@@ -24,6 +23,7 @@ from planner.documents.prerequisites.directory import directory
 from planner.documents.prerequisites.network import network
 from planner.documents.prerequisites.storage import storage
 from planner.documents.vm_sheets import vms_by_name
+from planner.engine.analysis.failures import failure_matrix
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.rules import check
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.analysis.failures import failure_matrix
-from planner.analysis.placement.model import MAX_VMS, instance_names
+from planner.engine.analysis.failures import failure_matrix
+from planner.engine.analysis.placement.model import MAX_VMS, instance_names
 from tests.documents.corpus import plan_named
 
 PLAN = plan_named("design:switchless_2022")

@@ -6,12 +6,6 @@ from itertools import takewhile
 
 import pytest
 
-from planner.analysis.capacity.memory import memory_with_nodes_down
-from planner.analysis.capacity.processors import processors_with_nodes_down
-from planner.analysis.capacity.volume_space import volume_spaces
-from planner.analysis.failures import Component, failure_matrix, simulate_failure
-from planner.analysis.placement.drain import drain_node
-from planner.analysis.placement.tolerance import placement_tolerance
 from planner.documents.chapters.decisions import decisions
 from planner.documents.chapters.failure_summary import failure_table
 from planner.documents.chapters.overview import overview
@@ -21,6 +15,12 @@ from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.summary import describe_design
 from planner.documents.chapters.summary_failures import failures_by_kind, name_kinds
 from planner.documents.content.blocks import Table
+from planner.engine.analysis.capacity.memory import memory_with_nodes_down
+from planner.engine.analysis.capacity.processors import processors_with_nodes_down
+from planner.engine.analysis.capacity.volume_space import volume_spaces
+from planner.engine.analysis.failures import Component, failure_matrix, simulate_failure
+from planner.engine.analysis.placement.drain import drain_node
+from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.schema import Certification, Quorum, Witness
 from planner.rules import check
 from tests.documents.conftest import INFO, html_of

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Mapping
 
-from planner.analysis.unnamed_vms import unnamed_vms
 from planner.documents.build_steps.data_file import plan_data
 from planner.documents.build_steps.psd1 import Shown
 from planner.documents.chapters.nodes import nodes
@@ -12,6 +11,7 @@ from planner.documents.chapters.storage_layout import storage_layout
 from planner.documents.chapters.vms import vms
 from planner.documents.chapters.wiring import cabling, wiring
 from planner.documents.content.blocks import Table, Text
+from planner.engine.analysis.unnamed_vms import unnamed_vms
 from planner.engine.core.plan import at_least
 from tests.documents.corpus import for_every_plan, plan_named
 

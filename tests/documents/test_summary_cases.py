@@ -5,8 +5,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.capacity.memory import memory_with_nodes_down
-from planner.analysis.failures import failure_matrix
 from planner.designer.quick_start import quick_start
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.assumptions import assumed_values
@@ -17,6 +15,8 @@ from planner.documents.chapters.sizing import sizing
 from planner.documents.chapters.storage_sizing import storage_sizing
 from planner.documents.content.blocks import DASH, Table
 from planner.documents.html import document_html
+from planner.engine.analysis.capacity.memory import memory_with_nodes_down
+from planner.engine.analysis.failures import failure_matrix
 from planner.engine.core.paths import map_parts
 from planner.engine.schema import Quorum, Witness
 from planner.recommendation import recommend

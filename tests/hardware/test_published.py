@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.analysis.capacity import licenses
 from planner.designer.quick_start import quick_start
+from planner.engine.analysis.capacity import licenses
 from planner.engine.core.paths import with_value
 from planner.offers import offer_json
 from planner.offers.licenses import license_pieces

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.recovery import recovery_groups
 from planner.as_built.comparison import compare_with_cluster
+from planner.engine.analysis.recovery import recovery_groups
 from planner.engine.schema import RecoveryGroup
 from planner.importers.cluster_report import lay_over, new_plan
 from planner.rules import check

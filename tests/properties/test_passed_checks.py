@@ -2,9 +2,9 @@
 
 from itertools import combinations
 
-from planner.analysis.failures import Component, simulate_failure
-from planner.analysis.failures.effects import Symptom
 from planner.designer.quick_start import quick_start
+from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.analysis.failures.effects import Symptom
 from planner.rules import check
 from planner.rules.report import FAULTS
 from planner.web.wizard.finding_steps import step_of

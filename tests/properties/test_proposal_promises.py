@@ -6,12 +6,6 @@ A proposal simulates one of each group of identical components. These tests fail
 from dataclasses import replace
 from itertools import permutations
 
-from planner.analysis.capacity.owned_licenses import is_licensed_for
-from planner.analysis.failures import Component, failure_matrix, simulate_failure
-from planner.analysis.failures.components import components_of
-from planner.analysis.failures.effects import OUTAGE, RANKS, UNKNOWN, UNNOTICED
-from planner.analysis.failures.vm_outcomes import SharedResults
-from planner.analysis.placement.drain import drain_node
 from planner.designer.quick_start import quick_start
 from planner.documents.chapters.resilience import worst_impact
 from planner.documents.chapters.summary_failures import worst_failures
@@ -19,6 +13,12 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.headroom import capacity
 from planner.documents.proposal.failures import SUBJECTS, outcome_of
 from planner.documents.proposal.preparation import prepare
+from planner.engine.analysis.capacity.owned_licenses import is_licensed_for
+from planner.engine.analysis.failures import Component, failure_matrix, simulate_failure
+from planner.engine.analysis.failures.components import components_of
+from planner.engine.analysis.failures.effects import OUTAGE, RANKS, UNKNOWN, UNNOTICED
+from planner.engine.analysis.failures.vm_outcomes import SharedResults
+from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.guessed_hardware import assumes_client_feeds
 from planner.engine.core.paths import with_value

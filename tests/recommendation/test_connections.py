@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.analysis.connections.port_numbers import ports_by_switch
 from planner.designer.quick_start import quick_start
+from planner.engine.analysis.connections.port_numbers import ports_by_switch
 from planner.recommendation import recommend
 from planner.recommendation.remedies.port_cautions import cautions
 from planner.rules import check

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.analysis.network_atc import uses_network_atc
 from planner.change_plan import change_plan
+from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.paths import with_value
 from planner.recommendation import recommend
 from planner.rules import check

@@ -3,9 +3,9 @@
 import pytest
 
 from clusterwright import quick_start
-from planner.analysis.connections.cable_counts import cable_kinds
-from planner.analysis.connections.port_speeds import port_speed
-from planner.analysis.placement.live_migration import preferred_link
+from planner.engine.analysis.connections.cable_counts import cable_kinds
+from planner.engine.analysis.connections.port_speeds import port_speed
+from planner.engine.analysis.placement.live_migration import preferred_link
 from planner.engine.core.paths import with_value
 from planner.recommendation import recommend
 from planner.recommendation.remedies.switch_speeds import slow_switches

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.analysis.capacity.owned_licenses import divide_licenses, licenses_afterward
+from planner.engine.analysis.capacity.owned_licenses import divide_licenses, licenses_afterward
 from planner.engine.core.baseline import start_change
 from planner.engine.schema import Vm
 from planner.services.plans.today import is_outdated

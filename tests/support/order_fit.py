@@ -3,10 +3,10 @@
 import re
 from collections import Counter
 
-from planner.analysis.connections.cable_counts import cable_kinds
-from planner.analysis.connections.cables import device_at_other_end
-from planner.analysis.connections.port_speeds import port_speed
-from planner.analysis.network_layout.cables import port_groups
+from planner.engine.analysis.connections.cable_counts import cable_kinds
+from planner.engine.analysis.connections.cables import device_at_other_end
+from planner.engine.analysis.connections.port_speeds import port_speed
+from planner.engine.analysis.network_layout.cables import port_groups
 from planner.engine.core.known_hardware.adapters import ONBOARD
 from planner.engine.core.ownership import is_owned, with_ownership
 from planner.engine.core.paths import part_at

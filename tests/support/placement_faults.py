@@ -4,8 +4,8 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator
 from math import fsum
 
-from planner.analysis.capacity.memory import node_memory
-from planner.analysis.placement.model import VMS_PER_HOST, VMS_PER_HOST_LATER, Placement
+from planner.engine.analysis.capacity.memory import node_memory
+from planner.engine.analysis.placement.model import VMS_PER_HOST, VMS_PER_HOST_LATER, Placement
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, Vm
 

@@ -1,7 +1,7 @@
 """Simulates the failure of each component of a plan, without the failure matrix's shortcuts."""
 
-from planner.analysis.failures import components_of, simulate_failure
-from planner.analysis.failures.vm_outcomes import SharedResults
+from planner.engine.analysis.failures import components_of, simulate_failure
+from planner.engine.analysis.failures.vm_outcomes import SharedResults
 
 
 def single_failures(plan, *kinds):

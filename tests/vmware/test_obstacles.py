@@ -5,7 +5,7 @@ from typing import get_args
 
 import pytest
 
-from planner.analysis.waves import MoveRules
+from planner.engine.analysis.waves import MoveRules
 from planner.engine.schema import Application
 from planner.importers.vms.files import read_inventory
 from planner.importers.vms.inventory import SourceDisk, SourceNic, SourceVm, Trait

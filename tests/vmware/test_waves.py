@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from planner.analysis.waves import MoveGroup, MoveRules
+from planner.engine.analysis.waves import MoveGroup, MoveRules
 from planner.services.former_moves.packing import plan_waves
 
 RULES = MoveRules(mib_per_second=200, window_hours=2.5, most_vms=20)

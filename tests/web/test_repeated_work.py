@@ -7,8 +7,6 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.analysis.placement import failure_scenarios
-from planner.analysis.placement.after_failure import place_after_failure
 from planner.change_plan.new_cluster.waves import migration_waves
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
@@ -17,6 +15,8 @@ from planner.documents.build_steps.vm_data import vm_groups
 from planner.documents.proposal.english.words import money
 from planner.documents.proposal.failures import maintenance_outcomes
 from planner.documents.proposal.preparation import prepare
+from planner.engine.analysis.placement import failure_scenarios
+from planner.engine.analysis.placement.after_failure import place_after_failure
 from planner.models import Offer, Project
 from planner.offers.offer_json import InvalidOfferError
 from planner.offers.prices import total

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.backup_storage import backup_tb
 from planner.documents.build_plan import build_plan
+from planner.engine.analysis.backup_storage import backup_tb
 from planner.models import Export, Release
 from planner.offers.margin import cost_key
 from planner.rules import check

@@ -2,8 +2,8 @@
 
 from collections import Counter
 
-from planner.analysis.connections.port_speeds import switch_speed
 from planner.change_plan.guesses.situation import Situation
+from planner.engine.analysis.connections.port_speeds import switch_speed
 from planner.engine.core.formatting import and_list, gbps, join_names, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.guessed_hardware import guessed_topics, has_guessed_layout

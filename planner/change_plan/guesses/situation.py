@@ -4,12 +4,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from planner.analysis.capacity.owned_licenses import cores_for_growth
 from planner.change_plan.array_claims import drains_for_claim
 from planner.change_plan.model import Task
 from planner.change_plan.planning import change_plan
 from planner.change_plan.starting_point import as_change
 from planner.change_plan.work import Kind, VisitNode
+from planner.engine.analysis.capacity.owned_licenses import cores_for_growth
 from planner.engine.core.baseline import devices, renamed_baseline
 from planner.engine.core.ownership import with_ownership
 from planner.engine.core.plan import Plan

@@ -1,11 +1,5 @@
 """Words the guesses about servers, VMs and storage. Each is "" if nothing depends on it."""
 
-from planner.analysis.capacity.array_space import volumes_by_array
-from planner.analysis.capacity.owned_licenses import cores_for_growth
-from planner.analysis.connections.storage_paths import paths_to
-from planner.analysis.failures.room_conditions import assumes_internet_lines
-from planner.analysis.placement.model import vm_instances
-from planner.analysis.placement.processors import Mismatch, processor_mismatches
 from planner.change_plan.guesses.situation import Situation
 from planner.change_plan.live_paths import reached_ports
 from planner.change_plan.new_cluster.move_vms import MoveVms
@@ -14,6 +8,12 @@ from planner.change_plan.shared_space import space_assumptions
 from planner.change_plan.starting_point import starting_point
 from planner.change_plan.vm_files import unlocated_vms
 from planner.change_plan.work import BuildCluster, CableArray
+from planner.engine.analysis.capacity.array_space import volumes_by_array
+from planner.engine.analysis.capacity.owned_licenses import cores_for_growth
+from planner.engine.analysis.connections.storage_paths import paths_to
+from planner.engine.analysis.failures.room_conditions import assumes_internet_lines
+from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.analysis.placement.processors import Mismatch, processor_mismatches
 from planner.engine.core.assumptions import has_assumed_growth
 from planner.engine.core.formatting import (
     and_list,

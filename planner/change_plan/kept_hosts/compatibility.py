@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 
-from planner.analysis.placement.model import vm_instances
 from planner.change_plan.differences import Difference
 from planner.change_plan.kept_hosts.work import EnableCompatibility, FailoverTests
 from planner.change_plan.model import ChangePlan, Task
@@ -18,6 +17,7 @@ from planner.change_plan.vm_versions import (
     has_dynamic_mode,
     vms_needing_sse42,
 )
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Vm

@@ -4,7 +4,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.kept_hosts.fit import fits, placed
 from planner.change_plan.kept_hosts.sides import Server, Side, Sides
 from planner.change_plan.kept_hosts.site import Site
@@ -13,6 +12,7 @@ from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.moves import stop_cause
 from planner.change_plan.work import BuildCluster
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.analysis.placement.model import vm_instances
 from planner.change_plan.kept_hosts import sides
 from planner.change_plan.task import Task
 from planner.diagrams.cluster.drawing import Drawing
@@ -11,6 +10,7 @@ from planner.diagrams.cluster.model import Server, Vm
 from planner.diagrams.cluster.old_hosts import host_server, placement_key
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.panels import Panel, draw_panels
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan

@@ -3,10 +3,10 @@
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
-from planner.analysis.placement.feasibility import fits_in_any_order, reason_against
-from planner.analysis.placement.model import NO_LIMIT, NodeRoom, VmKind, bitmask
-from planner.analysis.placement.node_capacity import NodeCapacity
-from planner.analysis.placement.packing import pack_vms
+from planner.engine.analysis.placement.feasibility import fits_in_any_order, reason_against
+from planner.engine.analysis.placement.model import NO_LIMIT, NodeRoom, VmKind, bitmask
+from planner.engine.analysis.placement.node_capacity import NodeCapacity
+from planner.engine.analysis.placement.packing import pack_vms
 from planner.engine.core.grouping import by_key
 
 SEARCH_STEPS = 2000

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from planner.analysis.placement.model import vm_instances
 from planner.change_plan.new_cluster.host_moves import host_moves
 from planner.change_plan.new_cluster.old_hosts import hosts_of
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.host_devices import has_assigned_device, is_tied
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Vm

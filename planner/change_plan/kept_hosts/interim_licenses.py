@@ -7,10 +7,10 @@ peaks follow from the tasks, on which the finished cluster's count in ``analysis
 from collections import Counter
 from collections.abc import Iterator
 
-from planner.analysis.capacity.licenses import needs_rights, node_licenses
-from planner.analysis.capacity.owned_licenses import planned_shortfalls, shortfalls
-from planner.analysis.placement.model import vm_instances
 from planner.change_plan.planning import change_plan
+from planner.engine.analysis.capacity.licenses import needs_rights, node_licenses
+from planner.engine.analysis.capacity.owned_licenses import planned_shortfalls, shortfalls
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan

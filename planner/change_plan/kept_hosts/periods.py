@@ -5,10 +5,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, get_args
 
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.kept_hosts.sides import Side, SideName
 from planner.change_plan.task import Task, first_day_of, last_day_of, task_numbers
 from planner.change_plan.timetable import date_range
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.name_ranges import natural_sorted
 

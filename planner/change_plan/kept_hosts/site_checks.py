@@ -2,14 +2,14 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.capacity.array_space import array_spaces
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.kept_hosts.compatibility import vms_kept_running
 from planner.change_plan.kept_hosts.immovable_vms import MAX_NAMES, immovable_vms
 from planner.change_plan.kept_hosts.storage_obstacles import needed_space_gib
 from planner.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
 from planner.change_plan.model import ChangePlan, Confirmation
 from planner.change_plan.vm_versions import vms_needing_sse42
+from planner.engine.analysis.capacity.array_space import array_spaces
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import and_list, join_names, storage_size, version
 from planner.engine.core.grouping import by_key
 from planner.engine.core.kept_hosts import kept_hosts

@@ -4,13 +4,13 @@ from collections.abc import Collection, Iterable
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.analysis.placement.model import PARTS_OF_A_GIB
 from planner.change_plan.domain_outages import TEMPORARY_CONTROLLER_GIB
 from planner.change_plan.kept_hosts.fit import fits, placed, survives_failure
 from planner.change_plan.kept_hosts.site import NO_HOST, Site
 from planner.change_plan.kept_hosts.work import HostMove
 from planner.change_plan.new_cluster.moves import VmMove
 from planner.change_plan.new_cluster.old_hosts import cause_via
+from planner.engine.analysis.placement.model import PARTS_OF_A_GIB
 from planner.engine.core.kept_hosts import other_nodes
 
 

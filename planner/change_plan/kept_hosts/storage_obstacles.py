@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.capacity.array_space import (
+from planner.change_plan.new_cluster.host_moves import host_moves
+from planner.engine.analysis.capacity.array_space import (
     ArraySpace,
     added_gib,
     array_spaces,
@@ -10,8 +11,7 @@ from planner.analysis.capacity.array_space import (
     is_calculated_minimum,
     volumes_by_array,
 )
-from planner.analysis.spare_lun import unused_lun
-from planner.change_plan.new_cluster.host_moves import host_moves
+from planner.engine.analysis.spare_lun import unused_lun
 from planner.engine.core.formatting import join_names, storage_size
 from planner.engine.core.hosted_arrays import hosted_arrays
 from planner.engine.core.ownership import added_capacity_gib

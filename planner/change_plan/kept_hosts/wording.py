@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.domain_outages import stops_all_controllers
 from planner.change_plan.kept_hosts.sides import Side, Sides
 from planner.change_plan.kept_hosts.work import (
@@ -15,6 +14,7 @@ from planner.change_plan.kept_hosts.work import (
 )
 from planner.change_plan.model import Task
 from planner.change_plan.wording import Wording, describe
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import and_list, gib, join_names, pluralize
 from planner.engine.core.kept_hosts import keeps_name, kept_hosts
 from planner.engine.core.ownership import added_memory_gib

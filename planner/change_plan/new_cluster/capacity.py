@@ -4,10 +4,10 @@ import math
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.capacity.guessed_demands import eased
-from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
 from planner.change_plan.effect import Effect, undecided
 from planner.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.analysis.capacity.guessed_demands import eased
+from planner.engine.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
 from planner.engine.core.formatting import gib
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.domain_outages import controller_vms, is_domain_safe
 from planner.change_plan.model import Confirmation
 from planner.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.plan import Plan
 
 MAX_NAMES = 6

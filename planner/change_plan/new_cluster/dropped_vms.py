@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.analysis.placement.model import instance_names, vm_instances
 from planner.change_plan.new_cluster.successors import vm_successors
+from planner.engine.analysis.placement.model import instance_names, vm_instances
 from planner.engine.core.baseline import existing_device
 from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.plan import Plan

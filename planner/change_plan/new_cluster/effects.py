@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.confirmations import vm_versions
 from planner.change_plan.effect import Effect, stopping, undecided
 from planner.change_plan.model import Confirmation
@@ -15,6 +14,7 @@ from planner.change_plan.new_cluster.methods import (
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.change_plan.work import RetireCluster
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
 from planner.vm_moves.methods import METHODS

@@ -3,8 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.placement.model import vm_instances
-from planner.analysis.waves import ORDER
 from planner.change_plan.model import Task
 from planner.change_plan.new_cluster.copying import vm_data_gib
 from planner.change_plan.new_cluster.methods import cause_for_all
@@ -15,6 +13,8 @@ from planner.change_plan.new_cluster.wave_names import unused_name
 from planner.change_plan.shared_space import SharedSpace, short_for_copies
 from planner.change_plan.vm_files import vm_volumes
 from planner.change_plan.work import VolumeChange
+from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.analysis.waves import ORDER
 from planner.engine.core.formatting import and_list, gib
 from planner.engine.core.grouping import by_key
 from planner.engine.core.guessed_hardware import guessed_volumes

@@ -4,8 +4,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import product
 
-from planner.analysis.placement.processors import is_known_to_accept
-from planner.analysis.plan_field import PlanField
 from planner.change_plan.new_cluster.old_hosts import (
     cause_on_all_hosts,
     hosts_of,
@@ -14,6 +12,8 @@ from planner.change_plan.new_cluster.old_hosts import (
 )
 from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.vm_versions import can_import
+from planner.engine.analysis.placement.processors import is_known_to_accept
+from planner.engine.analysis.plan_field import PlanField
 from planner.engine.core.host_devices import has_local_disk
 from planner.engine.core.known_hardware.processors import generation_of, vendor_of
 from planner.engine.core.paths import path

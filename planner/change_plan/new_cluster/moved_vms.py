@@ -3,8 +3,8 @@
 from collections.abc import Collection
 from dataclasses import replace
 
-from planner.analysis.placement.model import instance_names
 from planner.change_plan.new_cluster.successors import vm_successors
+from planner.engine.analysis.placement.model import instance_names
 from planner.engine.core.plan import Plan
 from planner.engine.core.renaming import without_broken_references
 

@@ -4,8 +4,6 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
-from planner.analysis.placement.model import vm_instances
-from planner.analysis.waves import DOMAIN_CONTROLLERS, MoveGroup, is_domain_controller
 from planner.change_plan.new_cluster.copying import data_gib
 from planner.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.change_plan.new_cluster.methods import cause_for_all, cause_for_vm
@@ -15,6 +13,8 @@ from planner.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.change_plan.new_cluster.wave_members import WaveMember
 from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.vm_files import unlocated_vms, vm_volumes
+from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.analysis.waves import DOMAIN_CONTROLLERS, MoveGroup, is_domain_controller
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.guest_os import parse_guest_os
 from planner.engine.core.name_ranges import natural_sorted

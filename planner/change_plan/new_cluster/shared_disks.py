@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Mapping
 
-from planner.analysis.placement.model import instance_names
+from planner.engine.analysis.placement.model import instance_names
 from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import has_shared_disk

@@ -4,11 +4,11 @@ from collections.abc import Collection, Iterable, Set
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.analysis.placement.model import instance_names, vm_instances
 from planner.change_plan.model import ChangePlan, Task
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.starting_point import StartingPoint
 from planner.change_plan.work import BuildCluster
+from planner.engine.analysis.placement.model import instance_names, vm_instances
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan
 from planner.engine.core.rename_detection import apply_renames

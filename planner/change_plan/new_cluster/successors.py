@@ -1,6 +1,6 @@
 """Finds each VM of one plan in another, where its row can have another name or quantity."""
 
-from planner.analysis.placement.model import instance_names, vm_instances
+from planner.engine.analysis.placement.model import instance_names, vm_instances
 from planner.engine.core.plan import Plan
 from planner.engine.core.rename_detection import find_renames
 from planner.engine.core.vms import vm_by_name

@@ -2,9 +2,9 @@
 
 from dataclasses import dataclass
 
-from planner.analysis.failures.volume_state import array_of_volume
-from planner.analysis.new_cluster import can_hand_over
 from planner.change_plan.shared_space import shortfalls
+from planner.engine.analysis.failures.volume_state import array_of_volume
+from planner.engine.analysis.new_cluster import can_hand_over
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Volume
 

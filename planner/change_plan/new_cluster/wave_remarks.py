@@ -3,10 +3,10 @@
 import math
 from collections.abc import Iterator, Mapping
 
-from planner.analysis.waves import DOMAIN_CONTROLLERS
 from planner.change_plan.new_cluster.host_moves import host_moves
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.new_cluster.packing import window_hours
+from planner.engine.analysis.waves import DOMAIN_CONTROLLERS
 from planner.engine.core.appliance_names import BACKUP, VMWARE_OWN
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.formatting import hours, join_names, whole_gib

@@ -9,14 +9,14 @@ from ipaddress import ip_address, ip_network
 from itertools import count
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from planner.analysis.network_layout.networks import free_name
-from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.designer.questions.answer_checks import subnet_fault, vlan_fault
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.addresses import is_host
 from planner.designer.stages.networks import lan_of
 from planner.designer.wiring import VM_NETWORK, is_named_after_vlan, with_networks
+from planner.engine.analysis.network_layout.networks import free_name
+from planner.engine.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import and_list
 from planner.engine.core.paths import Names, map_parts, parts_at, pattern_of

@@ -9,14 +9,14 @@ from ipaddress import ip_network
 from math import isfinite
 from typing import TYPE_CHECKING
 
-from planner.analysis.connections.subnets import addresses_in_use
-from planner.analysis.network_layout.free_ranges import LAST_VLAN
 from planner.designer.nic_cards import MAX_NICS
 from planner.designer.questions.cards import Card
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.controllers import STANDBY
 from planner.designer.stages.storage import FIRST_VERSION, POOL, storage_types
 from planner.designer.unlike_cards import fits_card_tables
+from planner.engine.analysis.connections.subnets import addresses_in_use
+from planner.engine.analysis.network_layout.free_ranges import LAST_VLAN
 from planner.engine.core import derived_values
 from planner.engine.core.assumptions import assumed_fields
 from planner.engine.core.formatting import pluralize

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from planner.analysis.several_clusters import names_in_use
 from planner.designer.assumptions import assume_fields, with_entered
 from planner.designer.node_copies import NODE_NAME_FIELD
+from planner.engine.analysis.several_clusters import names_in_use
 from planner.engine.core.assumptions import follow_assumed, is_assumed
 from planner.engine.core.name_series import extend_names, free_names
 from planner.engine.core.plan import Plan

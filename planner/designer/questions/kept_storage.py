@@ -5,10 +5,10 @@ from __future__ import annotations
 from math import floor
 from typing import TYPE_CHECKING, Any
 
-from planner.analysis.capacity.array_space import is_calculated_minimum
 from planner.designer.assumptions import assume_values, with_entered
 from planner.designer.questions.question import AnswersError
 from planner.designer.stages.storage import BLOCK_STORAGE
+from planner.engine.analysis.capacity.array_space import is_calculated_minimum
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.formatting import storage_size

@@ -11,7 +11,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-from planner.analysis.resiliency import RACK_LEVEL
 from planner.designer.assumptions import assume_fields, assume_values, with_entered
 from planner.designer.port_patterns import HBAS, NICS, PORTS
 from planner.designer.questions.question import AnswersError
@@ -25,6 +24,7 @@ from planner.designer.second_room import (
     with_twin_switches,
     without_mirror,
 )
+from planner.engine.analysis.resiliency import RACK_LEVEL
 from planner.engine.core.assumptions import is_assumed, without_stale_assumptions
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan

@@ -6,7 +6,6 @@ from dataclasses import replace
 from math import inf
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from planner.analysis.several_clusters import names_in_use
 from planner.designer.assumptions import assume_changes, with_entered, with_reason
 from planner.designer.host_nodes import as_new_server, nodes_of_retired_hosts
 from planner.designer.node_copies import (
@@ -19,6 +18,7 @@ from planner.designer.node_copies import (
 from planner.designer.questions.certification import with_model
 from planner.designer.questions.question import AnswersError
 from planner.designer.reasons import USUAL_NODE_COUNT
+from planner.engine.analysis.several_clusters import names_in_use
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import existing_device, renamed_baseline
 from planner.engine.core.kept_hosts import kept_hosts, kept_node_names, other_nodes

@@ -7,9 +7,6 @@ from dataclasses import replace
 from math import floor
 from typing import TYPE_CHECKING, Any
 
-from planner.analysis.failures.cluster_state import witness_disk
-from planner.analysis.failures.volume_state import array_of_volume
-from planner.analysis.network_layout.cables import port_groups
 from planner.designer.assumptions import assume_changes, assume_fields
 from planner.designer.edit import Edit
 from planner.designer.questions.certification import HARDWARE, with_model
@@ -23,6 +20,9 @@ from planner.designer.stages.controllers import (
 )
 from planner.designer.stages.storage import BLOCK_STORAGE, IN_FABRIC, SIDES, new_hba
 from planner.designer.wiring import without_idle_storage_networks
+from planner.engine.analysis.failures.cluster_state import witness_disk
+from planner.engine.analysis.failures.volume_state import array_of_volume
+from planner.engine.analysis.network_layout.cables import port_groups
 from planner.engine.core.array_types import is_equallogic_or_nimble
 from planner.engine.core.baseline import is_other_storage
 from planner.engine.core.copies import copy_as

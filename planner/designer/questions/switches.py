@@ -6,9 +6,6 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-from planner.analysis.network_layout.cables import TO_CLIENTS, port_groups
-from planner.analysis.network_layout.networks import free_name
-from planner.analysis.network_layout.requirements import storage_kind
 from planner.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.designer.port_patterns import ARRAY_PORTS, HBAS, PORTS
 from planner.designer.port_traffic import has_direct_nics, storage_nics
@@ -17,6 +14,9 @@ from planner.designer.stages.nodes import POWER_FEEDS
 from planner.designer.stages.storage import POOL, SIDES, has_direct_hbas
 from planner.designer.stages.switches import PAIR, storage_switches, switch_names, with_twins
 from planner.designer.wiring import UNPLUGGED
+from planner.engine.analysis.network_layout.cables import TO_CLIENTS, port_groups
+from planner.engine.analysis.network_layout.networks import free_name
+from planner.engine.analysis.network_layout.requirements import storage_kind
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.link_speeds import limiting_speed
 from planner.engine.core.paths import Names, map_parts

@@ -4,13 +4,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import ceil
 
-from planner.analysis.network_layout.addresses import with_array_ports
-from planner.analysis.network_layout.cables import STORAGE
 from planner.designer.edit import Edit
 from planner.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, WIRING
 from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stage import stage
 from planner.designer.stages.storage import ARRAY_MODEL, SIDES, has_direct_hbas
+from planner.engine.analysis.network_layout.addresses import with_array_ports
+from planner.engine.analysis.network_layout.cables import STORAGE
 from planner.engine.core.array_types import has_one_port_per_controller
 from planner.engine.core.name_series import next_name
 from planner.engine.core.ownership import added_controllers

@@ -10,13 +10,13 @@ from dataclasses import replace
 from enum import IntEnum, auto
 from typing import Any
 
-from planner.analysis.connections.port_numbers import ports_today
 from planner.designer.edit import Edit
 from planner.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, PORTS, SWITCHES
 from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stage import stage
 from planner.designer.stages.kept_array import keeps_storage_type
 from planner.designer.wiring import has_cable
+from planner.engine.analysis.connections.port_numbers import ports_today
 from planner.engine.core.grouping import by_key
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts, parts_at

@@ -4,14 +4,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.analysis.network_layout.cables import (
-    TO_CLIENTS,
-    PortGroup,
-    ethernet_switches,
-    port_groups,
-    switches_of,
-    with_cables,
-)
 from planner.designer.edit import Edit
 from planner.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, SWITCHES, WIRING
 from planner.designer.stage import stage
@@ -19,6 +11,14 @@ from planner.designer.stages import array_ports, cable_ends, kept_array
 from planner.designer.stages.storage import ARRAY_MODEL, IN_FABRIC, array_at, has_new_type
 from planner.designer.stages.switches import storage_switches, switch_names, with_twins
 from planner.designer.wiring import duties, has_cable, unplug
+from planner.engine.analysis.network_layout.cables import (
+    TO_CLIENTS,
+    PortGroup,
+    ethernet_switches,
+    port_groups,
+    switches_of,
+    with_cables,
+)
 from planner.engine.core.array_types import has_port_failover
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import Names, map_parts, parts_at

@@ -5,10 +5,10 @@ from dataclasses import replace
 from math import ceil
 from string import ascii_uppercase
 
-from planner.analysis.connections.storage_paths import array_cables
 from planner.designer.edit import Edit
 from planner.designer.stage import stage
 from planner.designer.stages.storage import ARRAY_MODEL, SIDES
+from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.core.array_types import is_active_passive, is_single_controller_nas
 from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.copies import copy_as

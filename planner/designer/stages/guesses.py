@@ -3,13 +3,13 @@
 from dataclasses import replace
 from math import ceil
 
-from planner.analysis.capacity.array_space import space_limit_gib
 from planner.designer.edit import Edit
 from planner.designer.running_cluster import is_description
 from planner.designer.stage import stage
 from planner.designer.stages.capacity import DRIVES, STORAGE_SIZES, USABLE, arrays_fit, pool_fits
 from planner.designer.stages.nodes import WORKLOAD
 from planner.designer.stages.servers import CORES, MEMORY, SIZES, memory_fits, vcpus_fit
+from planner.engine.analysis.capacity.array_space import space_limit_gib
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.known_hardware.nodes import is_known_value
 from planner.engine.core.paths import Names, map_parts

@@ -5,12 +5,12 @@ The other stages leave these settings alone, because the running cluster has the
 
 from typing import Any, NamedTuple
 
-from planner.analysis.lbfo import refused_teams
 from planner.designer.assumptions import assume_fields, with_entered
 from planner.designer.edit import Edit
 from planner.designer.matching_cards import with_matching_cards
 from planner.designer.stage import stage
 from planner.designer.teaming import TEAMINGS
+from planner.engine.analysis.lbfo import refused_teams
 from planner.engine.core.baseline import existing_device
 from planner.engine.core.paths import Names, map_parts, names_in, part_at, with_value
 from planner.engine.core.plan import Plan, at_least

@@ -2,11 +2,11 @@
 
 from dataclasses import replace
 
-from planner.analysis.connections.storage_paths import array_cables
 from planner.designer.edit import Edit
 from planner.designer.port_patterns import ARRAY_PORTS, HBAS
 from planner.designer.stage import stage
 from planner.designer.stages.array_ports import MAX_SAS_PORTS
+from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import existing_device, renamed_baseline
 from planner.engine.core.grouping import by_key

@@ -9,20 +9,20 @@ from dataclasses import replace
 from ipaddress import ip_network
 from typing import Any
 
-from planner.analysis.network_layout.cables import TO_CLIENTS
-from planner.analysis.network_layout.free_ranges import (
+from planner.designer.assumptions import has_example_lan
+from planner.designer.edit import WHOLE_PLAN, Edit, Values
+from planner.designer.stage import stage
+from planner.designer.wiring import has_entered_addresses, private_role
+from planner.engine.analysis.network_layout.cables import TO_CLIENTS
+from planner.engine.analysis.network_layout.free_ranges import (
     FreeRanges,
     RangeTooSmallError,
     default_first_vlan,
     default_supernet,
     overlaps,
 )
-from planner.analysis.network_layout.networks import NetworkDefaults, free_name
-from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
-from planner.designer.assumptions import has_example_lan
-from planner.designer.edit import WHOLE_PLAN, Edit, Values
-from planner.designer.stage import stage
-from planner.designer.wiring import has_entered_addresses, private_role
+from planner.engine.analysis.network_layout.networks import NetworkDefaults, free_name
+from planner.engine.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.engine.core.paths import map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Network

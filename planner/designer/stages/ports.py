@@ -2,9 +2,6 @@
 
 from dataclasses import replace
 
-from planner.analysis.network_layout.cables import is_cabled_directly, port_groups
-from planner.analysis.network_layout.nics import slots
-from planner.analysis.network_layout.requirements import MIN_NICS, storage_kind
 from planner.designer.best_layout import best_layout
 from planner.designer.chosen_layout import chosen_layout, follows_choices, wants_direct_nics
 from planner.designer.edit import Edit
@@ -38,6 +35,9 @@ from planner.designer.wiring import (
     with_traffic_settings,
     without_stale_cables,
 )
+from planner.engine.analysis.network_layout.cables import is_cabled_directly, port_groups
+from planner.engine.analysis.network_layout.nics import slots
+from planner.engine.analysis.network_layout.requirements import MIN_NICS, storage_kind
 from planner.engine.core.paths import parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults

@@ -3,11 +3,11 @@
 from dataclasses import replace
 from typing import Any
 
-from planner.analysis.network_layout.networks import free_name
 from planner.designer.edit import Edit
 from planner.designer.port_patterns import HBAS, NICS
 from planner.designer.second_room import local_switches
 from planner.designer.stage import stage
+from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import room_routes, rooms_of

@@ -1,6 +1,5 @@
 """Suggests the settings of the cluster, its hosts, live migration and updates."""
 
-from planner.analysis.several_clusters import names_in_use
 from planner.designer.edit import WHOLE_PLAN, Edit, Values
 from planner.designer.stage import stage
 from planner.designer.stages.kept_hosts import needs_compatibility
@@ -8,6 +7,7 @@ from planner.designer.stages.storage import (
     POOL,
     has_new_type,
 )
+from planner.engine.analysis.several_clusters import names_in_use
 from planner.engine.core.derived_values import (
     default_iqn,
     default_organizational_unit,

@@ -4,12 +4,12 @@ from dataclasses import replace
 from itertools import cycle
 from typing import Any
 
-from planner.analysis.network_layout.cables import is_cabled_directly
-from planner.analysis.network_layout.networks import free_name
 from planner.designer.edit import WHOLE_PLAN, Edit, Values
 from planner.designer.second_room import with_mirror, with_twin_switches
 from planner.designer.stage import stage
 from planner.designer.stages.nodes import POWER_FEEDS
+from planner.engine.analysis.network_layout.cables import is_cabled_directly
+from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.core.name_series import free_names
 from planner.engine.core.paths import Names, map_parts, with_value
 from planner.engine.core.plan import Plan, at_least

@@ -2,13 +2,13 @@
 
 from dataclasses import replace
 
-from planner.analysis.network_layout.existing_networks import switch_for_vms
-from planner.analysis.network_layout.networks import with_vm_vlans
 from planner.designer.edit import Edit
 from planner.designer.stage import stage
 from planner.designer.stages.networks import lan_of
 from planner.designer.stages.vms import completes_vms
 from planner.designer.wiring import VM_NETWORK, is_named_after_vlan, private_role, with_networks
+from planner.engine.analysis.network_layout.existing_networks import switch_for_vms
+from planner.engine.analysis.network_layout.networks import with_vm_vlans
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Network, VmNic

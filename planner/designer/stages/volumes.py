@@ -4,7 +4,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import islice
 
-from planner.analysis.capacity.volume_space import corrected_loads
 from planner.designer.edit import Edit, Values, only_missing
 from planner.designer.stage import stage
 from planner.designer.stages.capacity import (
@@ -21,6 +20,7 @@ from planner.designer.stages.storage import (
     volume_format,
 )
 from planner.designer.stages.vms import completes_vms, placeholders
+from planner.engine.analysis.capacity.volume_space import corrected_loads
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.name_series import names_after
 from planner.engine.core.paths import with_value

@@ -2,14 +2,14 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.analysis.connections.switch_links import switch_links, uplinks
-from planner.analysis.placement import place_all
 from planner.diagrams.cluster.key import MARK_TEXTS
 from planner.diagrams.cluster.model import Cluster
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import drawn_switches
 from planner.diagrams.cluster.stores import WITNESSES, is_witness_box
 from planner.diagrams.text import clean_text
+from planner.engine.analysis.connections.switch_links import switch_links, uplinks
+from planner.engine.analysis.placement import place_all
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.name_ranges import abbreviate_names

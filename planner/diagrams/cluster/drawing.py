@@ -2,7 +2,6 @@
 
 from dataclasses import dataclass
 
-from planner.analysis.failures.components import components_text
 from planner.diagrams.cluster.description import describe
 from planner.diagrams.cluster.focus import focus_on, without_details
 from planner.diagrams.cluster.key import KeyEntry, key_entries
@@ -12,6 +11,7 @@ from planner.diagrams.cluster.reading import read_cluster
 from planner.diagrams.cluster.shapes import Shape
 from planner.diagrams.cluster.widths import columns_for
 from planner.diagrams.text import clean_text
+from planner.engine.analysis.failures.components import components_text
 from planner.engine.core.plan import Plan
 
 

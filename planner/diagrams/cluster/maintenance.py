@@ -2,11 +2,11 @@
 
 from collections.abc import Collection
 
-from planner.analysis.failures import Component, FailureResult
-from planner.analysis.failures.effects import DEGRADED, FAILOVER, UNNOTICED
-from planner.analysis.failures.explanations import Reason
-from planner.analysis.placement import place_all
-from planner.analysis.placement.drain import Drain
+from planner.engine.analysis.failures import Component, FailureResult
+from planner.engine.analysis.failures.effects import DEGRADED, FAILOVER, UNNOTICED
+from planner.engine.analysis.failures.explanations import Reason
+from planner.engine.analysis.placement import place_all
+from planner.engine.analysis.placement.drain import Drain
 from planner.engine.core.plan import Plan
 
 

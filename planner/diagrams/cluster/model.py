@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
-from planner.analysis.failures import Component
+from planner.engine.analysis.failures import Component
 
 Role = Literal["lan", "cluster", "storage", "spare"]
 State = Literal["", "failed", "stopped", "drained"]

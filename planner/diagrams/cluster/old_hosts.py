@@ -6,8 +6,6 @@ They are not a cluster, and often overcommit their memory, so the placement anal
 from collections.abc import Mapping, Sequence, Set
 from dataclasses import replace
 
-from planner.analysis.failures import Component
-from planner.analysis.placement.model import vm_instances
 from planner.diagrams.cluster.drawing import Drawing
 from planner.diagrams.cluster.key import KeyEntry
 from planner.diagrams.cluster.layout import Layout
@@ -15,6 +13,8 @@ from planner.diagrams.cluster.model import Cluster, Server, Site, Vm
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.widths import format_of
 from planner.diagrams.text import clean_text
+from planner.engine.analysis.failures import Component
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.formatting import gib, join_names, pluralize
 from planner.engine.core.kept_hosts import existing_hosts
 from planner.engine.core.plan import Plan

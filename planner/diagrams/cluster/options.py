@@ -4,7 +4,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
-from planner.analysis.failures import Component, FailureResult
+from planner.engine.analysis.failures import Component, FailureResult
 
 DrawingScope = Literal["nodes", "storage"]
 Links = Callable[[Component], str | None]

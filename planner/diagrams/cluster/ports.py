@@ -2,13 +2,13 @@
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from planner.analysis.connections.cabled_ports import BMC, CabledPort, cabled_ports
-from planner.analysis.connections.direct_cables import direct_partners, spare_array_ports
-from planner.analysis.connections.switch_links import SwitchLink, switch_links, uplinks
-from planner.analysis.connections.switch_networks import link_networks
-from planner.analysis.failures import Component, FailureResult
 from planner.diagrams.cluster.model import CLIENT_NETWORK, Cable, Port, Role
 from planner.diagrams.failure_overlay import FailureOverlay
+from planner.engine.analysis.connections.cabled_ports import BMC, CabledPort, cabled_ports
+from planner.engine.analysis.connections.direct_cables import direct_partners, spare_array_ports
+from planner.engine.analysis.connections.switch_links import SwitchLink, switch_links, uplinks
+from planner.engine.analysis.connections.switch_networks import link_networks
+from planner.engine.analysis.failures import Component, FailureResult
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
 from planner.engine.core.host_ports import physical_port, ports

@@ -3,10 +3,6 @@
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, count
 
-from planner.analysis.connections.storage_paths import stack_members
-from planner.analysis.connections.switch_links import uplinks
-from planner.analysis.failures import Component
-from planner.analysis.placement import place_all
 from planner.diagrams.cluster.changes import is_new
 from planner.diagrams.cluster.model import (
     CLIENT_NETWORK,
@@ -23,6 +19,10 @@ from planner.diagrams.cluster.servers import read_servers, site_count, vm_notice
 from planner.diagrams.cluster.stores import StorageReader
 from planner.diagrams.failure_overlay import FailureOverlay
 from planner.diagrams.text import SEPARATOR
+from planner.engine.analysis.connections.storage_paths import stack_members
+from planner.engine.analysis.connections.switch_links import uplinks
+from planner.engine.analysis.failures import Component
+from planner.engine.analysis.placement import place_all
 from planner.engine.core.formatting import gbps, ms
 from planner.engine.core.grouping import by_key
 from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays

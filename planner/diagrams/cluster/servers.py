@@ -8,11 +8,6 @@ from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from planner.analysis.capacity.storage_pool import drive_roles
-from planner.analysis.failures import Component, FailureResult
-from planner.analysis.failures.identical_components import OF_NODES
-from planner.analysis.placement import place_all
-from planner.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
 from planner.diagrams.cluster.certification import worst_mark
 from planner.diagrams.cluster.changes import node_change
 from planner.diagrams.cluster.folding import Stack, fold_nodes
@@ -20,6 +15,11 @@ from planner.diagrams.cluster.model import Server, State, Vm, VmState
 from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import node_ports
 from planner.diagrams.failure_overlay import FailureOverlay
+from planner.engine.analysis.capacity.storage_pool import drive_roles
+from planner.engine.analysis.failures import Component, FailureResult
+from planner.engine.analysis.failures.identical_components import OF_NODES
+from planner.engine.analysis.placement import place_all
+from planner.engine.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
 from planner.engine.core.formatting import choice, gib, pluralize
 from planner.engine.core.host_ports import ports
 from planner.engine.core.name_ranges import are_consecutive, name_span

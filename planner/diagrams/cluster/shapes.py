@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from typing import Literal, NamedTuple
 
-from planner.analysis.failures import Component
 from planner.diagrams.text import Face
+from planner.engine.analysis.failures import Component
 
 Align = Literal["start", "middle", "end"]
 

@@ -7,9 +7,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.analysis.failures import Component
-from planner.analysis.failures.components import with_kind
-from planner.analysis.failures.current_faults import already_down
 from planner.diagrams.cluster.certification import worst_mark
 from planner.diagrams.cluster.changes import is_new
 from planner.diagrams.cluster.model import Controller, Part, State, Store
@@ -17,6 +14,9 @@ from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.ports import array_port
 from planner.diagrams.cluster.servers import STATES, cache_drives, site_count
 from planner.diagrams.failure_overlay import FailureOverlay
+from planner.engine.analysis.failures import Component
+from planner.engine.analysis.failures.components import with_kind
+from planner.engine.analysis.failures.current_faults import already_down
 from planner.engine.core.formatting import pluralize, storage_size, windows_size
 from planner.engine.core.grouping import by_key
 from planner.engine.core.guessed_hardware import guessed_volumes

@@ -8,8 +8,6 @@ from html import escape
 
 from django.utils.safestring import SafeString
 
-from planner.analysis.failures import Component
-from planner.analysis.failures.components import components_text
 from planner.diagrams.cluster.drawing import Drawing
 from planner.diagrams.cluster.key import (
     SYMBOL_HEIGHT,
@@ -22,6 +20,8 @@ from planner.diagrams.cluster.options import DrawingOptions
 from planner.diagrams.cluster.print_styles import WHITE, presentation
 from planner.diagrams.cluster.shapes import Group, Path, Rect, Shape, Text, short
 from planner.diagrams.text import clean_text
+from planner.engine.analysis.failures import Component
+from planner.engine.analysis.failures.components import components_text
 
 FONTS = "Inter, 'Segoe UI', Arial, 'DejaVu Sans', sans-serif"
 

@@ -8,7 +8,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from planner.analysis.connections.direct_cables import direct_partners
 from planner.diagrams.cluster.model import CLIENT_NETWORK, Cluster, Part, Site, Store
 from planner.diagrams.cluster.node_shapes import PORTS_PADDING, port_slots
 from planner.diagrams.cluster.options import DrawingOptions
@@ -16,6 +15,7 @@ from planner.diagrams.cluster.part_shapes import min_store_width, pill_label
 from planner.diagrams.cluster.routing import GUTTER_LANE
 from planner.diagrams.cluster.servers import site_count
 from planner.diagrams.cluster.symbols import TOUCH_TARGET
+from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.core.host_ports import physical_port, ports
 from planner.engine.core.plan import Plan
 

@@ -2,12 +2,6 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from planner.analysis.capacity.storage_pool import pool_drives
-from planner.analysis.connections.storage_paths import stack_members
-from planner.analysis.failures import Component
-from planner.analysis.failures.components import with_kind
-from planner.analysis.failures.impact import Impact
-from planner.analysis.failures.phrases import names_text
 from planner.documents.acceptance.conditions import (
     POOL_IS_REPAIRED,
     has_cache_drives,
@@ -26,6 +20,12 @@ from planner.documents.build_steps.plan_terms import (
     uses_storage_replica,
 )
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.analysis.capacity.storage_pool import pool_drives
+from planner.engine.analysis.connections.storage_paths import stack_members
+from planner.engine.analysis.failures import Component
+from planner.engine.analysis.failures.components import with_kind
+from planner.engine.analysis.failures.impact import Impact
+from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.core.formatting import and_list
 from planner.engine.core.name_ranges import list_items
 from planner.engine.core.plan import Plan

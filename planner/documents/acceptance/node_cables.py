@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from planner.analysis.connections.direct_cables import direct_partners
+from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.core.host_ports import is_direct
 from planner.engine.core.hosted_arrays import physical_arrays
 from planner.engine.core.paths import path

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.failures import Component, simulate_failure
-from planner.analysis.failures.effects import FAILOVER
 from planner.documents.acceptance.conditions import storage_is_repaired
 from planner.documents.acceptance.failure_actions import ALIGN_ARRAYS
 from planner.documents.acceptance.model import AcceptanceTest
 from planner.documents.acceptance.test_cases import FAILURE_FACTS, choose_failover_tests
 from planner.documents.content.steps import Caution
+from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.analysis.failures.effects import FAILOVER
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import mirror_array, room_routes

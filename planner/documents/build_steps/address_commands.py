@@ -8,7 +8,6 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from planner.analysis.network_atc import uses_network_atc
 from planner.documents.build_steps.command_line import (
     NO_PROMPT,
     Code,
@@ -24,6 +23,7 @@ from planner.documents.build_steps.node_data import address_data, temporary_data
 from planner.documents.build_steps.plan_terms import interface_alias, is_2008r2
 from planner.documents.build_steps.psd1 import Data, omit_empty
 from planner.documents.build_steps.repetition import Variable
+from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.name_resolution import dns_servers, lacks_dns_servers
 from planner.engine.core.plan import Connection, Plan
 from planner.engine.schema import Network, Node

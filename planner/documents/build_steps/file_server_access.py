@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.connections.file_servers import port_networks, storage_networks
 from planner.documents.build_steps.command_line import ON, argument, command
 from planner.documents.build_steps.model import Step, each_node
 from planner.documents.build_steps.plan_terms import (
@@ -10,6 +9,7 @@ from planner.documents.build_steps.plan_terms import (
     networks_text,
 )
 from planner.documents.build_steps.repetition import Variable, per_node
+from planner.engine.analysis.connections.file_servers import port_networks, storage_networks
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, StorageArray

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.network_atc import uses_network_atc
 from planner.documents.build_steps.command_line import OMIT, ON, Code, command, placeholder
 from planner.documents.build_steps.data_file import cluster_limits_smb, hyper_v_data
 from planner.documents.build_steps.data_values import Entry
@@ -10,6 +9,7 @@ from planner.documents.build_steps.model import Step, each_node, once
 from planner.documents.build_steps.name_lists import awaits_nodes, every_node
 from planner.documents.build_steps.plan_terms import hyper_v_manager, is_2008r2
 from planner.documents.build_steps.storage_data import shared_volumes
+from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.formatting import and_list
 from planner.engine.core.host_devices import uses_gpu_partition, vms_with_gpu
 from planner.engine.core.plan import Plan, at_least

@@ -5,7 +5,6 @@ from dataclasses import replace
 from functools import partial
 from itertools import chain
 
-from planner.analysis.connections.storage_paths import storage_ports
 from planner.documents.build_steps.address_commands import address_variable
 from planner.documents.build_steps.command_line import (
     OMIT,
@@ -24,6 +23,7 @@ from planner.documents.build_steps.psd1 import Data
 from planner.documents.build_steps.repetition import Variable, per_item, per_node
 from planner.documents.content.steps import Instruction
 from planner.documents.shared_hardware import shared_ethernet_arrays
+from planner.engine.analysis.connections.storage_paths import storage_ports
 from planner.engine.core.array_types import uses_single_subnet
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.grouping import by_key, common

@@ -3,8 +3,6 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from planner.analysis.fault_domains import fault_domains
-from planner.analysis.placement.live_migration import can_live_migrate
 from planner.documents.build_steps.cluster import has_workgroup_cmdlets
 from planner.documents.build_steps.command_line import OMIT, ON, Code, command, literal, placeholder
 from planner.documents.build_steps.data_file import POOL_TESTS
@@ -19,6 +17,8 @@ from planner.documents.build_steps.stages import install_stage
 from planner.documents.build_steps.storage_maintenance import END_MAINTENANCE, find_drives
 from planner.documents.build_steps.upgrade_preparation import LIST_POOL_HEALTH
 from planner.documents.content.steps import Caution, Instruction, instructions
+from planner.engine.analysis.fault_domains import fault_domains
+from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.core.hosted_arrays import hosted_arrays
 from planner.engine.core.plan import Plan
 

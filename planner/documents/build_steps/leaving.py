@@ -2,8 +2,6 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.analysis.placement.live_migration import can_live_migrate
-from planner.analysis.unnamed_vms import describe_vms
 from planner.documents.acceptance.conditions import has_pool, storage_is_repaired
 from planner.documents.build_steps.cluster_quorum import move_core_group
 from planner.documents.build_steps.command_line import (
@@ -20,6 +18,8 @@ from planner.documents.build_steps.plan_terms import is_2008r2, uses_s2d
 from planner.documents.build_steps.storage_maintenance import START_MAINTENANCE, find_drives
 from planner.documents.build_steps.tpm_certificates import STORE_NAME
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.analysis.placement.live_migration import can_live_migrate
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import and_list
 from planner.engine.core.health import faults_preventing_drain
 from planner.engine.core.hosted_arrays import hosted_arrays, storage_vms

@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from planner.analysis.network_atc import Intent, intents, typical_node, uses_network_atc
 from planner.documents.build_steps.address_commands import ETHERNET_HEADER, is_moved_by_atc
 from planner.documents.build_steps.address_steps import host_address_steps
 from planner.documents.build_steps.command_line import ON, command
@@ -22,6 +21,7 @@ from planner.documents.build_steps.psd1 import Data, omit_empty
 from planner.documents.build_steps.rdma_steps import has_switched_roce
 from planner.documents.build_steps.switch_steps import create_switches
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.analysis.network_atc import Intent, intents, typical_node, uses_network_atc
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
 from planner.engine.core.traffic_classes import roce_nics, traffic_classes

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.network_atc import uses_network_atc
 from planner.documents.build_steps.command_line import NO_PROMPT, Code, command
 from planner.documents.build_steps.model import Step, each_node, run
 from planner.documents.build_steps.network_checks import check_rdma
 from planner.documents.build_steps.node_data import RDMA_TECHNOLOGIES, rdma_mappings, rdma_nics
 from planner.documents.build_steps.plan_terms import is_2008r2, uses_iwarp
 from planner.documents.build_steps.repetition import per_node
+from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan, at_least

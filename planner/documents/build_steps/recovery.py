@@ -3,18 +3,18 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.recovery import (
+from planner.documents.build_steps.model import ARRAY, Step, once, run
+from planner.documents.build_steps.name_lists import vm_list
+from planner.documents.build_steps.replica_steps import prepare_replica, start_replication
+from planner.documents.build_steps.vm_data import has_tpm, vm_names
+from planner.documents.content.steps import Caution, Instruction
+from planner.engine.analysis.recovery import (
     GroupRecovery,
     duration,
     recovery_groups,
     replica_groups,
     unprotected_dependencies,
 )
-from planner.documents.build_steps.model import ARRAY, Step, once, run
-from planner.documents.build_steps.name_lists import vm_list
-from planner.documents.build_steps.replica_steps import prepare_replica, start_replication
-from planner.documents.build_steps.vm_data import has_tpm, vm_names
-from planner.documents.content.steps import Caution, Instruction
 from planner.engine.core.applications import applications_of
 from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan, at_least

@@ -3,13 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.analysis.recovery import (
-    GroupRecovery,
-    duration,
-    first_copy_hours,
-    replica_groups,
-    replicated_vms,
-)
 from planner.documents.build_steps.command_line import (
     OMIT,
     Code,
@@ -26,6 +19,13 @@ from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage_data import encrypted_csvs
 from planner.documents.build_steps.vm_data import vm_names
 from planner.documents.deal.recovery_host import required_system
+from planner.engine.analysis.recovery import (
+    GroupRecovery,
+    duration,
+    first_copy_hours,
+    replica_groups,
+    replicated_vms,
+)
 from planner.engine.core.applications import applications_of
 from planner.engine.core.formatting import and_list, mbps, pluralize
 from planner.engine.core.plan import Plan, at_least

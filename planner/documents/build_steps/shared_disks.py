@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.capacity.storage_pool import pool_drives
 from planner.documents.acceptance.conditions import other_nodes
 from planner.documents.build_steps.command_line import (
     Code,
@@ -23,6 +22,7 @@ from planner.documents.build_steps.plan_terms import (
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage_data import disk_data, formatting_node
 from planner.documents.content.steps import Caution, Commands
+from planner.engine.analysis.capacity.storage_pool import pool_drives
 from planner.engine.core.grouping import common
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Volume

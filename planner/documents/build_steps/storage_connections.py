@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.connections.storage_paths import StoragePort, paths_to, storage_ports
 from planner.documents.build_steps.command_line import (
     NO_PROMPT,
     command,
@@ -23,6 +22,7 @@ from planner.documents.build_steps.storage_data import (
     presenting_arrays,
 )
 from planner.documents.content.steps import Instruction
+from planner.engine.analysis.connections.storage_paths import StoragePort, paths_to, storage_ports
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.plan import Plan
 from planner.engine.core.standby import standby_ports

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.network_atc import uses_network_atc
 from planner.documents.build_steps.address_commands import remove_temporary_commands
 from planner.documents.build_steps.address_steps import host_address_steps
 from planner.documents.build_steps.command_line import command
@@ -29,6 +28,7 @@ from planner.documents.build_steps.switch_commands import (
     virtual_nics,
 )
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.formatting import and_list, choice
 from planner.engine.core.plan import Connection, Plan, at_least
 from planner.engine.schema import Nic, NicTeam, Node, VirtualSwitch

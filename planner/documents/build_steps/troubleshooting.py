@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from planner.analysis.placement.live_migration import can_live_migrate
 from planner.documents.acceptance.conditions import has_cno
 from planner.documents.build_steps.connections import is_tagged, temporary_interface
 from planner.documents.build_steps.data_file import validation_data
@@ -11,6 +10,7 @@ from planner.documents.build_steps.handover import ACCEPTANCE
 from planner.documents.build_steps.model import run
 from planner.documents.build_steps.plan_terms import BLOCK, is_2008r2, is_rolling_upgrade
 from planner.documents.content.steps import Caution, Instruction, Instructions
+from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.core.plan import Plan
 
 

@@ -3,8 +3,6 @@
 from collections.abc import Iterator
 from functools import partial
 
-from planner.analysis.connections.storage_paths import paths_to
-from planner.analysis.failures.replicas import storage_replica_of
 from planner.documents.build_steps.command_line import (
     Code,
     Value,
@@ -32,6 +30,8 @@ from planner.documents.build_steps.storage_data import (
     storage_data,
 )
 from planner.documents.content.steps import Caution, Commands
+from planner.engine.analysis.connections.storage_paths import paths_to
+from planner.engine.analysis.failures.replicas import storage_replica_of
 from planner.engine.core.formatting import and_list, join_names
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Volume

@@ -3,8 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.placement.model import vm_instances
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.kept_hosts.sides import Sides
 from planner.change_plan.new_cluster.move_vms import MoveVms
@@ -16,6 +14,8 @@ from planner.documents.build_steps.plan_terms import volume_folder
 from planner.documents.build_steps.temporary_controller import keep_domain_controller
 from planner.documents.build_steps.waves import records
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.appliance_names import BACKUP
 from planner.engine.core.formatting import date, hours, pluralize, storage_size
 from planner.engine.core.grouping import by_key

@@ -7,18 +7,18 @@ the sheet.
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from planner.analysis.capacity.array_space import volumes_by_array
-from planner.analysis.connections.cabled_ports import cabled_ports
-from planner.analysis.connections.fibre_channel_zones import build_fabric_zones
-from planner.analysis.connections.port_speeds import port_speed
-from planner.analysis.connections.storage_paths import array_cables
-from planner.analysis.connections.switch_links import switch_links, uplinks
-from planner.analysis.connections.switch_networks import link_networks, uplink_networks
 from planner.documents.build_steps.plan_terms import BLOCK, jumbo_mtu
 from planner.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
 from planner.documents.chapters.configuration import switch_port_text
 from planner.documents.confirmed_values import confirmed_cluster_name
 from planner.documents.content.blocks import BLANK
+from planner.engine.analysis.capacity.array_space import volumes_by_array
+from planner.engine.analysis.connections.cabled_ports import cabled_ports
+from planner.engine.analysis.connections.fibre_channel_zones import build_fabric_zones
+from planner.engine.analysis.connections.port_speeds import port_speed
+from planner.engine.analysis.connections.storage_paths import array_cables
+from planner.engine.analysis.connections.switch_links import switch_links, uplinks
+from planner.engine.analysis.connections.switch_networks import link_networks, uplink_networks
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.derived_values import default_iqn
 from planner.engine.core.formatting import NARROW, WRITE_IN, and_list, gbps, gib, pluralize

@@ -2,10 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.connections.cabled_ports import CabledPort, cabled_ports
-from planner.analysis.connections.fibre_channel_zones import build_fabric_zones
-from planner.analysis.connections.storage_paths import array_cables
-from planner.analysis.network_atc import uses_network_atc
 from planner.documents.build_steps.model import NETWORK_TEAM, Step, once
 from planner.documents.build_steps.plan_terms import jumbo_mtu
 from planner.documents.build_steps.switch_ports import (
@@ -18,6 +14,10 @@ from planner.documents.change_steps.node_links import (
 )
 from planner.documents.change_steps.transition import Transition, only_node
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.analysis.connections.cabled_ports import CabledPort, cabled_ports
+from planner.engine.analysis.connections.fibre_channel_zones import build_fabric_zones
+from planner.engine.analysis.connections.storage_paths import array_cables
+from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.assumptions import assumed_fields
 from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key

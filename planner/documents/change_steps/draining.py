@@ -2,9 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.capacity.volume_space import NEARLY_FULL_PERCENT
-from planner.analysis.placement.model import vm_instances
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan.model import Task
 from planner.documents.acceptance.conditions import (
     needs_storage_maintenance_mode,
@@ -28,6 +25,9 @@ from planner.documents.build_steps.storage_maintenance import (
 )
 from planner.documents.change_steps.transition import ALL_VMS, Transition, on
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.analysis.capacity.volume_space import NEARLY_FULL_PERCENT
+from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import gib
 from planner.rules.checks.storage.space import nearly_full_volumes
 

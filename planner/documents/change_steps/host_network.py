@@ -6,8 +6,6 @@ Whatever cannot be changed in place is removed before the cables move, and creat
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from planner.analysis.network_atc import uses_network_atc
-from planner.analysis.network_layout.networks import TOTAL_WEIGHT
 from planner.change_plan.work import VisitNode
 from planner.documents.build_steps.address_commands import address_commands, frame_size_command
 from planner.documents.build_steps.cluster import network_role_commands
@@ -42,6 +40,8 @@ from planner.documents.change_steps.node_links import (
 )
 from planner.documents.change_steps.transition import Transition, on, when_drained
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.analysis.network_atc import uses_network_atc
+from planner.engine.analysis.network_layout.networks import TOTAL_WEIGHT
 from planner.engine.core.formatting import and_list
 from planner.engine.core.host_ports import uses_weights
 from planner.engine.core.paths import find_item

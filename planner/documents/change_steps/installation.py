@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.analysis.network_atc import uses_network_atc
 from planner.documents.build_steps.features import initiators
 from planner.documents.build_steps.guesses import Guess
 from planner.documents.build_steps.hosts import setup_sees_luns
@@ -43,6 +42,7 @@ from planner.documents.change_steps.transition import (
     placed,
 )
 from planner.documents.content.steps import Caution, Instruction, instructions
+from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.derived_values import default_iqn
 from planner.engine.core.host_ports import uses_weights

@@ -4,7 +4,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise
 
-from planner.analysis.network_atc import uses_network_atc
 from planner.change_plan.waits import removals_after_trial
 from planner.change_plan.work import (
     AddNode,
@@ -44,6 +43,7 @@ from planner.documents.change_steps.transition import ALL_VMS, RACK, Transition,
 from planner.documents.change_steps.validation import ONLINE_TESTS, REPORT, spare_disk_test
 from planner.documents.change_steps.volumes import wait_for_pool
 from planner.documents.content.steps import Caution
+from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.vms import MIN_VM_VERSION

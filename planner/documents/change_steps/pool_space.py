@@ -4,12 +4,12 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from math import ceil
 
-from planner.analysis.capacity.storage_pool import pool_space
 from planner.documents.build_steps.command_line import Code
 from planner.documents.build_steps.model import Step, as_unit
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.storage_data import POOL
 from planner.documents.change_steps.transition import Transition, on
+from planner.engine.analysis.capacity.storage_pool import pool_space
 from planner.engine.core.formatting import gib
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Volume

@@ -3,9 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.analysis.new_replicas import newly_replicated
-from planner.analysis.placement.model import instance_names
-from planner.analysis.recovery import replicated_vms
 from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.change_plan.repairs import prepared_cluster
 from planner.change_plan.replication import AddReplicaBroker, SetUpReplica
@@ -24,6 +21,9 @@ from planner.documents.change_steps.settings import MANUAL_CHANGE, settings_tabl
 from planner.documents.change_steps.transition import ALL_VMS, Transition, on, placed
 from planner.documents.change_steps.vm_names import mark_guessed_names
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.analysis.new_replicas import newly_replicated
+from planner.engine.analysis.placement.model import instance_names
+from planner.engine.analysis.recovery import replicated_vms
 from planner.engine.core.plan import Plan
 
 LIST_HEALTH = f"{ALL_VMS} | Format-Table Name, ReplicationState, ReplicationHealth"

@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.placement.live_migration import can_live_migrate
 from planner.change_plan.differences import Difference, differences
 from planner.change_plan.operations import COMPATIBILITY_MODE
 from planner.change_plan.vm_versions import MIN_DYNAMIC_MODE_VERSION, has_dynamic_mode
@@ -24,6 +23,7 @@ from planner.documents.change_steps.blanks import vm_list
 from planner.documents.change_steps.host_network import rebuilt_networks
 from planner.documents.change_steps.transition import ALL_VMS, Transition, on, only_node
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Host

@@ -4,9 +4,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.analysis.connections.multipath import has_paths_without_mpio
-from planner.analysis.connections.storage_paths import paths
-from planner.analysis.failures.volume_state import array_of_volume
 from planner.documents.build_steps.command_line import NO_PROMPT, Code, literal
 from planner.documents.build_steps.data_values import Entry, entries
 from planner.documents.build_steps.iscsi_sessions import WITHOUT_CHAP, connect_sessions
@@ -27,6 +24,9 @@ from planner.documents.change_steps.transition import (
     when_drained,
 )
 from planner.documents.content.steps import Caution, Commands, Instruction, instructions
+from planner.engine.analysis.connections.multipath import has_paths_without_mpio
+from planner.engine.analysis.connections.storage_paths import paths
+from planner.engine.analysis.failures.volume_state import array_of_volume
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.grouping import by_key, common

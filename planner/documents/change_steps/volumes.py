@@ -4,7 +4,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.analysis.resiliency import resiliency_to_build
 from planner.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
 from planner.change_plan.work import AddDrives, AddVolumes, ExtendVolumes
 from planner.documents.build_steps.command_line import (
@@ -33,6 +32,7 @@ from planner.documents.change_steps.pool_space import check_pool_space
 from planner.documents.change_steps.storage_paths import path_check, single_path_caution
 from planner.documents.change_steps.transition import ALL_VMS, RACK, STORAGE_TEAM, Transition, on
 from planner.documents.content.steps import Caution, Checklist, Commands, Instruction
+from planner.engine.analysis.resiliency import resiliency_to_build
 from planner.engine.core.added_parts import increase
 from planner.engine.core.formatting import and_list, gib
 from planner.engine.core.plan import Plan

@@ -3,17 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.analysis.capacity.licenses import windows_guests
-from planner.analysis.capacity.storage_pool import pool_volumes
-from planner.analysis.failures import Component, simulate_failure
-from planner.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNKNOWN, UNNOTICED
-from planner.analysis.failures.phrases import names_text
-from planner.analysis.placement.live_migration import can_live_migrate
-from planner.analysis.placement.site_loss import site_losses
-from planner.analysis.placement.tolerance import placement_tolerance
-from planner.analysis.preferred_site import TIE, preferred_site
-from planner.analysis.quorum.votes import vote_table
-from planner.analysis.resiliency import RACK_LEVEL
 from planner.documents.build_steps.plan_terms import uses_storage_replica
 from planner.documents.chapters.license_count import describe_license_count
 from planner.documents.chapters.network_decisions import Decision, network_decisions
@@ -29,6 +18,17 @@ from planner.documents.chapters.resilience import (
     worst_impact,
 )
 from planner.documents.content.blocks import DASH, Block, Column, table
+from planner.engine.analysis.capacity.licenses import windows_guests
+from planner.engine.analysis.capacity.storage_pool import pool_volumes
+from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNKNOWN, UNNOTICED
+from planner.engine.analysis.failures.phrases import names_text
+from planner.engine.analysis.placement.live_migration import can_live_migrate
+from planner.engine.analysis.placement.site_loss import site_losses
+from planner.engine.analysis.placement.tolerance import placement_tolerance
+from planner.engine.analysis.preferred_site import TIE, preferred_site
+from planner.engine.analysis.quorum.votes import vote_table
+from planner.engine.analysis.resiliency import RACK_LEVEL
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import and_list, choice, date, gib, pluralize, whole_gib
 from planner.engine.core.grouping import by_key

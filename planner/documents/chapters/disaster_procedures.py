@@ -2,10 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.failures import Component, simulate_failure
-from planner.analysis.failures.components import with_kind
-from planner.analysis.failures.effects import OUTAGE, UNKNOWN
-from planner.analysis.recovery import recovery_groups
 from planner.documents.acceptance.conditions import (
     has_pool,
     other_nodes,
@@ -21,6 +17,10 @@ from planner.documents.build_steps.plan_terms import (
 from planner.documents.chapters.duty import Duty
 from planner.documents.chapters.resilience import manual_start_sentence
 from planner.documents.content.steps import Caution
+from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.analysis.failures.components import with_kind
+from planner.engine.analysis.failures.effects import OUTAGE, UNKNOWN
+from planner.engine.analysis.recovery import recovery_groups
 from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
 from planner.engine.core.hosted_arrays import physical_arrays

@@ -3,14 +3,14 @@
 from collections import Counter
 from collections.abc import Iterator
 
-from planner.analysis.capacity.license_needs import needs_by_node
-from planner.analysis.capacity.licenses import (
+from planner.engine.analysis.capacity.license_needs import needs_by_node
+from planner.engine.analysis.capacity.licenses import (
     RIGHTS_OF_STANDARD,
     licenses,
     licenses_in_a_set,
     max_guests_by_node,
 )
-from planner.analysis.capacity.owned_licenses import is_counted_in_cores
+from planner.engine.analysis.capacity.owned_licenses import is_counted_in_cores
 from planner.engine.core.formatting import TIMES, choice, number, pluralize
 from planner.engine.core.grouping import common
 from planner.engine.core.plan import Plan

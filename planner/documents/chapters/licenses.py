@@ -3,8 +3,12 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from planner.analysis.capacity.license_versions import oldest_license_version, upgraded_license
-from planner.analysis.capacity.licenses import (
+from planner.documents.content.blocks import Column, Table, table
+from planner.engine.analysis.capacity.license_versions import (
+    oldest_license_version,
+    upgraded_license,
+)
+from planner.engine.analysis.capacity.licenses import (
     Licenses,
     NodeLicenses,
     desktop_note,
@@ -14,7 +18,6 @@ from planner.analysis.capacity.licenses import (
     licenses,
     survivors_of_site_losses,
 )
-from planner.documents.content.blocks import Column, Table, table
 from planner.engine.core.formatting import format_rounded, number, pluralize
 from planner.engine.core.labels import version_name
 from planner.engine.core.name_ranges import group_by_key

@@ -4,8 +4,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from planner.analysis.failures import Component, simulate_failure
-from planner.analysis.failures.effects import OUTAGE
 from planner.documents.acceptance.conditions import (
     MaintenanceLimit,
     has_pool,
@@ -25,6 +23,8 @@ from planner.documents.build_steps.storage_maintenance import (
 )
 from planner.documents.chapters.duty import Duty
 from planner.documents.content.steps import Caution
+from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.analysis.failures.effects import OUTAGE
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.formatting import and_list
 from planner.engine.core.hosted_arrays import hosted_arrays

@@ -3,8 +3,6 @@
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
-from planner.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNNOTICED
-from planner.analysis.network_atc import has_rdma, typical_node, uses_network_atc
 from planner.documents.build_steps.plan_terms import uses_storage_replica
 from planner.documents.chapters.resilience import (
     capitalize,
@@ -12,6 +10,8 @@ from planner.documents.chapters.resilience import (
     single_failures,
     worst_impact,
 )
+from planner.engine.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNNOTICED
+from planner.engine.analysis.network_atc import has_rdma, typical_node, uses_network_atc
 from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.grouping import by_key
 from planner.engine.core.host_ports import is_direct, vm_switches

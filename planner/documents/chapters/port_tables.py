@@ -4,16 +4,16 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from planner.analysis.connections.cabled_ports import cabled_ports
-from planner.analysis.connections.joining_links import CABLES_PER_LINK, omitted_fabric_links
-from planner.analysis.connections.port_numbers import SwitchPort
-from planner.analysis.connections.port_speeds import port_speed, switch_speed
 from planner.diagrams.wiring import network_family
 from planner.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
 from planner.documents.chapters.configuration import names_text
 from planner.documents.content.blocks import Block, Heading, Panel, Panels, Table, TableCell, Text
 from planner.documents.content.lean import LINE, fit_columns, lean
 from planner.documents.shared_hardware import new_ports
+from planner.engine.analysis.connections.cabled_ports import cabled_ports
+from planner.engine.analysis.connections.joining_links import CABLES_PER_LINK, omitted_fabric_links
+from planner.engine.analysis.connections.port_numbers import SwitchPort
+from planner.engine.analysis.connections.port_speeds import port_speed, switch_speed
 from planner.engine.core.formatting import WRITE_IN, number
 from planner.engine.core.grouping import by_key
 from planner.engine.core.name_ranges import name_ranges, natural_sorted

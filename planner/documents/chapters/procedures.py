@@ -2,8 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.failures.room_conditions import spans_sites
-from planner.analysis.resiliency import resiliency_to_build
 from planner.documents.acceptance.conditions import (
     declines_backup,
     has_cache_drives,
@@ -28,6 +26,8 @@ from planner.documents.chapters.disaster_procedures import disasters, quorum_los
 from planner.documents.chapters.duty import Duty
 from planner.documents.chapters.maintenance_procedure import IMPORT, maintenance
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.analysis.failures.room_conditions import spans_sites
+from planner.engine.analysis.resiliency import resiliency_to_build
 from planner.engine.core.formatting import and_list
 from planner.engine.core.host_ports import is_direct
 from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays

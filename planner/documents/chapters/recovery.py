@@ -2,10 +2,11 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.failures import FailureResult
-from planner.analysis.failures.effects import OUTAGE
-from planner.analysis.placement.model import instance_names
-from planner.analysis.recovery import (
+from planner.documents.content.blocks import Column, Table, table
+from planner.engine.analysis.failures import FailureResult
+from planner.engine.analysis.failures.effects import OUTAGE
+from planner.engine.analysis.placement.model import instance_names
+from planner.engine.analysis.recovery import (
     GroupRecovery,
     duration,
     recovery_groups,
@@ -13,7 +14,6 @@ from planner.analysis.recovery import (
     unprotected_dependencies,
     vms_without_group,
 )
-from planner.documents.content.blocks import Column, Table, table
 from planner.engine.core.formatting import and_list, join_names, mbps, number, pluralize, whole_gib
 from planner.engine.core.grouping import by_key
 from planner.engine.core.labels import choices, lower_first

@@ -2,10 +2,10 @@
 
 import math
 
-from planner.analysis.capacity.nodes_down import loses_pool_volumes
-from planner.analysis.failures import Component, FailureRow, failure_matrix, simulate_failure
-from planner.analysis.failures.effects import DEGRADED, OUTAGE, RANKS, UNKNOWN, UNNOTICED
-from planner.analysis.placement.tolerance import Tolerance, placement_tolerance
+from planner.engine.analysis.capacity.nodes_down import loses_pool_volumes
+from planner.engine.analysis.failures import Component, FailureRow, failure_matrix, simulate_failure
+from planner.engine.analysis.failures.effects import DEGRADED, OUTAGE, RANKS, UNKNOWN, UNNOTICED
+from planner.engine.analysis.placement.tolerance import Tolerance, placement_tolerance
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.formatting import growth_text, percent, pluralize
 from planner.engine.core.plan import Plan

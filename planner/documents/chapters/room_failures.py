@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.failures import FailureResult, simulate_failure
-from planner.analysis.failures.components import Component
-from planner.analysis.failures.effects import FAILOVER, RANKS, Outage
-from planner.analysis.failures.room_conditions import route_conditions, survival_conditions
+from planner.engine.analysis.failures import FailureResult, simulate_failure
+from planner.engine.analysis.failures.components import Component
+from planner.engine.analysis.failures.effects import FAILOVER, RANKS, Outage
+from planner.engine.analysis.failures.room_conditions import route_conditions, survival_conditions
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.guessed_hardware import guessed_hardware
 from planner.engine.core.plan import Plan

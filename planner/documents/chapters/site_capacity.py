@@ -2,14 +2,14 @@
 
 from typing import NamedTuple
 
-from planner.analysis.placement.site_loss import (
+from planner.documents.content.blocks import Column, Table, table
+from planner.engine.analysis.placement.site_loss import (
     SiteLoad,
     SiteLoss,
     nodes_without_site,
     site_losses,
     worst_site_loss,
 )
-from planner.documents.content.blocks import Column, Table, table
 from planner.engine.core.formatting import gib, number, pluralize
 from planner.engine.core.plan import Plan
 

@@ -10,19 +10,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Literal, NamedTuple
 
-from planner.analysis.capacity.memory import (
-    MIN_RESERVE_GIB,
-    RESERVE_SHARE,
-    memory_with_nodes_down,
-    node_memory,
-)
-from planner.analysis.capacity.nodes_down import NodesDown, loses_pool_volumes
-from planner.analysis.capacity.processors import processors_with_nodes_down
-from planner.analysis.failures import Component, simulate_failure
-from planner.analysis.failures.effects import OUTAGE
-from planner.analysis.failures.explanations import LIMITS
-from planner.analysis.placement import place_after_failure
-from planner.analysis.placement.site_loss import SiteLoss, site_losses
 from planner.documents.chapters.resilience import (
     capitalize,
     describe_growth,
@@ -33,6 +20,19 @@ from planner.documents.chapters.resilience import (
 )
 from planner.documents.chapters.storage_sizing import storage_sizing
 from planner.documents.content.blocks import DASH, Block, Column, Table, Text, table
+from planner.engine.analysis.capacity.memory import (
+    MIN_RESERVE_GIB,
+    RESERVE_SHARE,
+    memory_with_nodes_down,
+    node_memory,
+)
+from planner.engine.analysis.capacity.nodes_down import NodesDown, loses_pool_volumes
+from planner.engine.analysis.capacity.processors import processors_with_nodes_down
+from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.analysis.failures.effects import OUTAGE
+from planner.engine.analysis.failures.explanations import LIMITS
+from planner.engine.analysis.placement import place_after_failure
+from planner.engine.analysis.placement.site_loss import SiteLoss, site_losses
 from planner.engine.core.formatting import gib, number, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.name_ranges import abbreviate_names

@@ -10,23 +10,27 @@ from dataclasses import replace
 from math import ceil
 from typing import NamedTuple
 
-from planner.analysis.capacity.array_space import (
+from planner.documents.build_steps.beside_cluster import space_shortfalls
+from planner.documents.content.blocks import Block, Column, Table, Text, table
+from planner.engine.analysis.capacity.array_space import (
     ArraySpace,
     array_spaces,
     is_calculated_minimum,
     volumes_by_array,
 )
-from planner.analysis.capacity.storage_need import (
+from planner.engine.analysis.capacity.storage_need import (
     is_too_small,
     needed_array_gib,
     needed_volume_sizes,
 )
-from planner.analysis.capacity.storage_pool import PoolSpace, pool_space
-from planner.analysis.capacity.volume_space import VolumeSpace, unplaced_spaces, volume_spaces
-from planner.analysis.failures.phrases import names_text
-from planner.analysis.resiliency import RESILIENCY_WORDS
-from planner.documents.build_steps.beside_cluster import space_shortfalls
-from planner.documents.content.blocks import Block, Column, Table, Text, table
+from planner.engine.analysis.capacity.storage_pool import PoolSpace, pool_space
+from planner.engine.analysis.capacity.volume_space import (
+    VolumeSpace,
+    unplaced_spaces,
+    volume_spaces,
+)
+from planner.engine.analysis.failures.phrases import names_text
+from planner.engine.analysis.resiliency import RESILIENCY_WORDS
 from planner.engine.core.formatting import TIMES, gib_to_tb, number, percent, whole_gib
 from planner.engine.core.grouping import by_key
 from planner.engine.core.name_ranges import abbreviate_names

@@ -2,13 +2,20 @@
 
 from collections.abc import Sequence
 
-from planner.analysis.failures import FailureResult, FailureRow, failure_matrix
-from planner.analysis.failures.current_faults import already_down, assumed_repairs
-from planner.analysis.failures.effects import DEGRADED, OUTAGE, RANKS, Outage, Symptom, user_harm
-from planner.analysis.failures.row_titles import KINDS
 from planner.documents.chapters.failure_summary import failure_caveats
 from planner.documents.chapters.resilience import capitalize
 from planner.documents.content.blocks import DASH, Heading, Table, TableCell, Tone
+from planner.engine.analysis.failures import FailureResult, FailureRow, failure_matrix
+from planner.engine.analysis.failures.current_faults import already_down, assumed_repairs
+from planner.engine.analysis.failures.effects import (
+    DEGRADED,
+    OUTAGE,
+    RANKS,
+    Outage,
+    Symptom,
+    user_harm,
+)
+from planner.engine.analysis.failures.row_titles import KINDS
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import rooms_of

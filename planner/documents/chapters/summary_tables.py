@@ -3,12 +3,12 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.failures.effects import OUTAGE
 from planner.documents.chapters.resilience import capitalize, in_words
 from planner.documents.chapters.summary_failures import kinds_causing, name_kinds
 from planner.documents.chapters.verdict_reason import NOT_CERTIFIED, describe_uncertified
 from planner.documents.content.blocks import Heading, Strong, Table, TableCell, Text
 from planner.documents.content.one_page import height_mm
+from planner.engine.analysis.failures.effects import OUTAGE
 from planner.engine.core.formatting import LEVEL_WORDS, and_list, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

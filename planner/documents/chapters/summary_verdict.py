@@ -2,9 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.capacity.memory import memory_with_nodes_down
-from planner.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNKNOWN, UNNOTICED
-from planner.analysis.placement.site_loss import site_losses
 from planner.change_plan import change_plan
 from planner.documents.chapters.approval import erasure_warning
 from planner.documents.chapters.cover import NOT_CHOSEN, cover, describe_questions
@@ -19,6 +16,9 @@ from planner.documents.chapters.summary_failures import kinds_causing, name_kind
 from planner.documents.chapters.verdict_reason import describe_ended_support, support_conditions
 from planner.documents.content.blocks import Callout, Line, Strong
 from planner.documents.content.document_info import DocumentInfo
+from planner.engine.analysis.capacity.memory import memory_with_nodes_down
+from planner.engine.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNKNOWN, UNNOTICED
+from planner.engine.analysis.placement.site_loss import site_losses
 from planner.engine.core.formatting import gib
 from planner.engine.core.guessed_hardware import guessed_hardware
 from planner.engine.core.health import faults_preventing_drain, repair_advice, was_found_healthy

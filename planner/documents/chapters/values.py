@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Iterable, Iterator
 
-from planner.analysis.connections.management_ports import management_ports
 from planner.documents.build_steps.plan_terms import hbas_for, is_rolling_upgrade
 from planner.documents.build_steps.storage_data import luns_by_id
 from planner.documents.chapters import storage
@@ -17,6 +16,7 @@ from planner.documents.chapters.configuration import (
 from planner.documents.chapters.nodes import address_tables
 from planner.documents.chapters.settings import credential_guard
 from planner.documents.content.blocks import BLANK, Block, Table
+from planner.engine.analysis.connections.management_ports import management_ports
 from planner.engine.core.formatting import and_list
 from planner.engine.core.hosted_arrays import physical_arrays
 from planner.engine.core.name_resolution import dns_servers

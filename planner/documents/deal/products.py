@@ -6,11 +6,11 @@ A backup server of another size is another product, and so is a license for anot
 from collections.abc import Collection, Iterable
 from itertools import zip_longest
 
-from planner.analysis.backup_storage import backup_tb, second_copy_tb
-from planner.analysis.capacity.licenses import MIN_CORES
 from planner.documents.deal.kinds import LICENSES, PURCHASES
 from planner.documents.deal.needs import needed_lines
 from planner.documents.deal.recovery_host import RECOVERY_HOST, recovery_host
+from planner.engine.analysis.backup_storage import backup_tb, second_copy_tb
+from planner.engine.analysis.capacity.licenses import MIN_CORES
 from planner.engine.core.formatting import NARROW, and_list, format_rounded, number, storage_size
 from planner.engine.core.plan import Plan
 from planner.offers.backup_materials import BACKUP_SERVER

@@ -5,14 +5,14 @@ from dataclasses import replace
 from math import ceil
 from typing import NamedTuple
 
-from planner.analysis.capacity.licenses import (
+from planner.documents.deal.software import license_version
+from planner.engine.analysis.capacity.licenses import (
     CORES_IN_A_PACK,
     MIN_CORES,
     RIGHTS_OF_STANDARD,
     needs_rights,
 )
-from planner.analysis.recovery import replica_groups, vms_in
-from planner.documents.deal.software import license_version
+from planner.engine.analysis.recovery import replica_groups, vms_in
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.formatting import gib, pluralize, storage_size
 from planner.engine.core.labels import system_name, version_name

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from math import ceil
 
-from planner.analysis.capacity.license_versions import newest_license_version
-from planner.analysis.capacity.licenses import CORES_IN_A_PACK
+from planner.engine.analysis.capacity.license_versions import newest_license_version
+from planner.engine.analysis.capacity.licenses import CORES_IN_A_PACK
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.labels import version_name
 from planner.engine.core.plan import VERSIONS, Plan

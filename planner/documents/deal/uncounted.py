@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.connections.file_servers import needs_lan_connection
-from planner.analysis.connections.management_ports import management_ports
 from planner.documents.content.sold import Sold
 from planner.documents.deal import deal
+from planner.engine.analysis.connections.file_servers import needs_lan_connection
+from planner.engine.analysis.connections.management_ports import management_ports
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays

@@ -9,11 +9,6 @@ from dataclasses import replace
 from ipaddress import ip_address, ip_network
 from math import ceil
 
-from planner.analysis.connections.cabled_ports import BMC, CabledPort, cabled_ports
-from planner.analysis.connections.direct_cables import direct_partners, second_ends
-from planner.analysis.connections.racks import Device, height_of, racks
-from planner.analysis.connections.subnets import network_with
-from planner.analysis.placement.model import instance_names
 from planner.documents.build_steps.plan_terms import interface_alias
 from planner.documents.build_steps.switch_ports import port_networks
 from planner.documents.confirmed_values import confirmed_values
@@ -29,6 +24,11 @@ from planner.documents.netbox.objects import (
     slug,
     truncate_with_hash,
 )
+from planner.engine.analysis.connections.cabled_ports import BMC, CabledPort, cabled_ports
+from planner.engine.analysis.connections.direct_cables import direct_partners, second_ends
+from planner.engine.analysis.connections.racks import Device, height_of, racks
+from planner.engine.analysis.connections.subnets import network_with
+from planner.engine.analysis.placement.model import instance_names
 from planner.engine.core.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Cable, Hba, Network, Nic, Node, Vm

@@ -1,7 +1,7 @@
 """The consultant's question whether the vendor of a new array supports the design."""
 
-from planner.analysis.connections.storage_paths import has_direct_cables
 from planner.documents.open_questions.missing_text import Place
+from planner.engine.analysis.connections.storage_paths import has_direct_cables
 from planner.engine.core.baseline import is_in_place
 from planner.engine.core.formatting import and_list
 from planner.engine.core.hosted_arrays import physical_arrays

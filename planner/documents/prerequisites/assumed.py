@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.failures.phrases import names_text
 from planner.documents.acceptance.conditions import uncabled_file_servers
 from planner.documents.chapters.resilience import in_words
 from planner.documents.prerequisites.model import Owner
+from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.core.assumptions import assumed_fields, assumed_places
 from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import common

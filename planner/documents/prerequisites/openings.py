@@ -5,12 +5,12 @@ from dataclasses import dataclass
 from functools import partial
 from ipaddress import ip_address
 
-from planner.analysis.placement.live_migration import can_live_migrate
 from planner.documents.build_steps.plan_terms import (
     has_server_core,
     uses_iwarp,
     uses_storage_replica,
 )
+from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.vm_origins import has_only_physical
 

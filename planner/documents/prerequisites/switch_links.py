@@ -2,9 +2,17 @@
 
 from collections.abc import Iterator, Sequence, Set
 
-from planner.analysis.connections.storage_paths import stack_of
-from planner.analysis.connections.switch_links import SwitchLink, switch_links, uplinks
-from planner.analysis.connections.switch_networks import (
+from planner.documents.build_steps.plan_terms import jumbo_mtu
+from planner.documents.build_steps.switch_ports import trunk_text
+from planner.documents.prerequisites.model import (
+    Prerequisite,
+    names_in_sentence,
+    need,
+)
+from planner.documents.shared_hardware import new_links, new_uplinks, shared_switches
+from planner.engine.analysis.connections.storage_paths import stack_of
+from planner.engine.analysis.connections.switch_links import SwitchLink, switch_links, uplinks
+from planner.engine.analysis.connections.switch_networks import (
     lacking_uplink,
     lacks_link,
     link_networks,
@@ -15,14 +23,6 @@ from planner.analysis.connections.switch_networks import (
     uplinked,
     uses_uplinks,
 )
-from planner.documents.build_steps.plan_terms import jumbo_mtu
-from planner.documents.build_steps.switch_ports import trunk_text
-from planner.documents.prerequisites.model import (
-    Prerequisite,
-    names_in_sentence,
-    need,
-)
-from planner.documents.shared_hardware import new_links, new_uplinks, shared_switches
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from planner.analysis.capacity.processors import processors_with_nodes_down
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.analysis.capacity.processors import processors_with_nodes_down
 from planner.engine.core.formatting import number
 
 

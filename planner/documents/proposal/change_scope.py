@@ -4,8 +4,8 @@ from collections import Counter
 from collections.abc import Iterator
 from enum import Enum, auto
 
-from planner.analysis.connections.multipath import has_paths_without_mpio
-from planner.analysis.new_replicas import newly_replicated
+from planner.engine.analysis.connections.multipath import has_paths_without_mpio
+from planner.engine.analysis.new_replicas import newly_replicated
 from planner.engine.core.backup import sells_backup
 from planner.engine.core.baseline import devices, existing_device, renamed_baseline, retired_devices
 from planner.engine.core.caching import once_per_plan

@@ -4,15 +4,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
-from planner.analysis.capacity.owned_licenses import is_licensed_for
-from planner.analysis.failures import Component
-from planner.analysis.failures.effects import (
-    RANKS,
-    UNNOTICED,
-)
-from planner.analysis.failures.replicas import serving_arrays
-from planner.analysis.placement.after_failure import place_after_failure
-from planner.analysis.placement.tolerance import placement_tolerance
 from planner.documents.proposal.failures import (
     LOCATIONS,
     FailureCase,
@@ -26,6 +17,15 @@ from planner.documents.proposal.failures import (
     unless_guessed,
     without_ratio,
 )
+from planner.engine.analysis.capacity.owned_licenses import is_licensed_for
+from planner.engine.analysis.failures import Component
+from planner.engine.analysis.failures.effects import (
+    RANKS,
+    UNNOTICED,
+)
+from planner.engine.analysis.failures.replicas import serving_arrays
+from planner.engine.analysis.placement.after_failure import place_after_failure
+from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key

@@ -4,21 +4,25 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import IntEnum
 
-from planner.analysis.capacity.array_space import array_spaces, volumes_by_array
-from planner.analysis.capacity.nodes_down import loses_pool_volumes
-from planner.analysis.capacity.processors import processors_with_nodes_down
-from planner.analysis.capacity.storage_pool import pool_space
-from planner.analysis.capacity.volume_space import VolumeSpace, unplaced_spaces, volume_spaces
-from planner.analysis.failures.impact import no_vm_can_run
-from planner.analysis.placement.placement import place_all
-from planner.analysis.placement.site_loss import worst_site_loss
-from planner.analysis.placement.tolerance import placement_tolerance
 from planner.documents.proposal.failures import (
     failure_in_maintenance,
     server_outcome,
     site_failure,
     without_ratio,
 )
+from planner.engine.analysis.capacity.array_space import array_spaces, volumes_by_array
+from planner.engine.analysis.capacity.nodes_down import loses_pool_volumes
+from planner.engine.analysis.capacity.processors import processors_with_nodes_down
+from planner.engine.analysis.capacity.storage_pool import pool_space
+from planner.engine.analysis.capacity.volume_space import (
+    VolumeSpace,
+    unplaced_spaces,
+    volume_spaces,
+)
+from planner.engine.analysis.failures.impact import no_vm_can_run
+from planner.engine.analysis.placement.placement import place_all
+from planner.engine.analysis.placement.site_loss import worst_site_loss
+from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.guessed_hardware import (
     SERVER_SIZES,

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from planner.analysis.connections.cable_labels import (
+from planner.engine.analysis.connections.cable_labels import (
     DEFAULT_PATTERN,
     InvalidPatternError,
     check_pattern,

@@ -3,7 +3,7 @@
 from collections import Counter
 from typing import NamedTuple
 
-from planner.analysis.capacity.storage_pool import pool_drives
+from planner.engine.analysis.capacity.storage_pool import pool_drives
 from planner.engine.core.formatting import choice
 from planner.engine.core.paths import path
 from planner.importers.cluster_report.health.pool import check_drives, is_retired

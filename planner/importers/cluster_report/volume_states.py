@@ -3,7 +3,7 @@
 import re
 from collections.abc import Mapping
 
-from planner.analysis.capacity.volume_space import NEARLY_FULL_PERCENT
+from planner.engine.analysis.capacity.volume_space import NEARLY_FULL_PERCENT
 from planner.engine.core.formatting import join_names, short_gib
 from planner.engine.core.paths import path
 from planner.importers.cluster_report.health.states import RESOURCE_OFFLINE, report_state

@@ -8,14 +8,14 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.analysis.network_layout.cables import port_groups
-from planner.analysis.network_layout.existing_networks import switch_for_vms
-from planner.analysis.network_layout.free_ranges import RangeTooSmallError
-from planner.analysis.network_layout.networks import free_name
-from planner.analysis.placement.live_migration import migration_networks
 from planner.designer.nic_cards import MAX_NICS
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.teaming import switches_open_to_vms
+from planner.engine.analysis.network_layout.cables import port_groups
+from planner.engine.analysis.network_layout.existing_networks import switch_for_vms
+from planner.engine.analysis.network_layout.free_ranges import RangeTooSmallError
+from planner.engine.analysis.network_layout.networks import free_name
+from planner.engine.analysis.placement.live_migration import migration_networks
 from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import with_value

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator, Sequence
 from functools import partial
 from itertools import chain, takewhile
 
-from planner.analysis.placement.live_migration import migration_networks
+from planner.engine.analysis.placement.live_migration import migration_networks
 from planner.engine.core.formatting import and_list
 from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.link_speeds import at_link_speeds, switch_port_speeds

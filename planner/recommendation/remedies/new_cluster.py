@@ -3,12 +3,12 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.analysis.connections.storage_paths import array_cables, stack_of
-from planner.analysis.failures.phrases import names_text
-from planner.analysis.new_cluster import is_new_cluster, kept_arrays
 from planner.designer.change_request import ChangeRequest
 from planner.designer.planned_changes import ChangeError, array_obstacle, replaceable_switches
 from planner.designer.port_layout import FAST_GBPS
+from planner.engine.analysis.connections.storage_paths import array_cables, stack_of
+from planner.engine.analysis.failures.phrases import names_text
+from planner.engine.analysis.new_cluster import is_new_cluster, kept_arrays
 from planner.engine.core.baseline import DEVICE_LISTS, devices, existing_device
 from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.guessed_hardware import guessed_topics

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
-from planner.analysis.connections.storage_paths import fabric_of, network_of
-from planner.analysis.connections.switch_networks import switches_by_network, uplinked
-from planner.analysis.network_layout.cables import port_groups
+from planner.engine.analysis.connections.storage_paths import fabric_of, network_of
+from planner.engine.analysis.connections.switch_networks import switches_by_network, uplinked
+from planner.engine.analysis.network_layout.cables import port_groups
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import Names
 from planner.engine.core.plan import Plan

@@ -7,9 +7,6 @@ from functools import partial
 from operator import itemgetter
 from typing import Any
 
-from planner.analysis.capacity.memory import memory_after_failures
-from planner.analysis.failures.phrases import names_text
-from planner.analysis.network_layout.cables import port_groups
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.nic_cards import cards_for, nic_kind
 from planner.designer.node_copies import with_node_count
@@ -19,6 +16,9 @@ from planner.designer.port_traffic import has_direct_nics
 from planner.designer.stages.nodes import FEATURES
 from planner.designer.stages.storage import has_direct_hbas
 from planner.designer.successors import with_free_addresses, with_own_names
+from planner.engine.analysis.capacity.memory import memory_after_failures
+from planner.engine.analysis.failures.phrases import names_text
+from planner.engine.analysis.network_layout.cables import port_groups
 from planner.engine.core.formatting import join_names
 from planner.engine.core.guessed_hardware import SIZES, guessed_topics
 from planner.engine.core.kept_hosts import kept_node_names, with_hosts_retired

@@ -14,12 +14,12 @@ from functools import partial
 from itertools import combinations_with_replacement
 from typing import Any, NamedTuple
 
-from planner.analysis.network_layout.cables import STORAGE, port_groups
-from planner.analysis.network_layout.free_ranges import RangeTooSmallError
 from planner.designer.edit import Edit
 from planner.designer.nic_cards import MAX_NICS, nic_kind
 from planner.designer.port_layout import FAST_GBPS
 from planner.designer.stages import cable_ends
+from planner.engine.analysis.network_layout.cables import STORAGE, port_groups
+from planner.engine.analysis.network_layout.free_ranges import RangeTooSmallError
 from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.grouping import by_key

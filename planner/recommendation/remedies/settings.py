@@ -4,9 +4,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.analysis.connections.multipath import has_paths_without_mpio
-from planner.analysis.failures.room_conditions import assumes_internet_lines
 from planner.designer.stages.rooms import with_witness_outside
+from planner.engine.analysis.connections.multipath import has_paths_without_mpio
+from planner.engine.analysis.failures.room_conditions import assumes_internet_lines
 from planner.engine.core.formatting import join_names
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import names_in, with_value

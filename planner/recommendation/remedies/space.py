@@ -5,11 +5,11 @@ from dataclasses import replace
 from functools import partial
 from math import ceil
 
-from planner.analysis.capacity.array_space import array_spaces, may_be_rated_in_tib
-from planner.analysis.capacity.storage_need import sizes_after_retirement
-from planner.analysis.capacity.volume_space import volume_spaces
-from planner.analysis.resiliency import MIN_SERVERS
 from planner.designer.stages.capacity import resiliency_values
+from planner.engine.analysis.capacity.array_space import array_spaces, may_be_rated_in_tib
+from planner.engine.analysis.capacity.storage_need import sizes_after_retirement
+from planner.engine.analysis.capacity.volume_space import volume_spaces
+from planner.engine.analysis.resiliency import MIN_SERVERS
 from planner.engine.core.added_parts import upgraded_server
 from planner.engine.core.formatting import (
     and_list,

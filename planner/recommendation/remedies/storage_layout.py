@@ -8,13 +8,13 @@ from collections import Counter
 from dataclasses import replace
 from itertools import combinations
 
-from planner.analysis.connections.storage_paths import network_of
-from planner.analysis.network_layout.cables import (
+from planner.designer.port_traffic import has_direct_nics
+from planner.engine.analysis.connections.storage_paths import network_of
+from planner.engine.analysis.network_layout.cables import (
     STORAGE,
     TO_CLIENTS,
 )
-from planner.analysis.network_layout.networks import free_name
-from planner.designer.port_traffic import has_direct_nics
+from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.core.array_types import uses_single_subnet
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.grouping import by_key

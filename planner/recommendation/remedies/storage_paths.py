@@ -4,11 +4,11 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.analysis.connections.storage_paths import storage_hbas
 from planner.designer.edit import Edit
 from planner.designer.stages import array_ports, cable_ends
 from planner.designer.stages.controllers import ports_for_controllers
 from planner.designer.stages.storage import has_direct_hbas
+from planner.engine.analysis.connections.storage_paths import storage_hbas
 from planner.engine.core import host_ports
 from planner.engine.core.array_types import is_single_controller_nas
 from planner.engine.core.copies import copy_as

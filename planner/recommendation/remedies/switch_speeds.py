@@ -1,7 +1,7 @@
 """Keeps the advice from assuming that the client's switches are faster than their links."""
 
-from planner.analysis.network_layout.cables import TO_CLIENTS
 from planner.designer.port_layout import FAST_GBPS
+from planner.engine.analysis.network_layout.cables import TO_CLIENTS
 from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.grouping import by_key

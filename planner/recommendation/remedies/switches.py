@@ -10,11 +10,11 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from planner.analysis.connections.storage_paths import stack_of
-from planner.analysis.network_layout.networks import free_name
 from planner.designer.new_switches import spanning_channels, with_independent_teams, without_stacks
 from planner.designer.port_patterns import PORTS
 from planner.designer.second_room import LINK_CABLES
+from planner.engine.analysis.connections.storage_paths import stack_of
+from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.copies import copy_as
 from planner.engine.core.formatting import and_list, join_names, pluralize

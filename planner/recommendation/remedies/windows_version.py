@@ -4,11 +4,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.analysis.placement.live_migration import can_live_migrate
 from planner.designer.change_request import ChangeRequest
 from planner.designer.planned_changes import ChangeError
 from planner.designer.stages.inherited_settings import with_workgroup_authentication
 from planner.designer.teaming import TEAMINGS
+from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.core.added_parts import new_cards
 from planner.engine.core.formatting import day, join_names
 from planner.engine.core.guest_os import SERVERS

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.analysis.network_atc import with_network_atc
+from planner.engine.analysis.network_atc import with_network_atc
 from planner.engine.core.plan import Plan
 from planner.rules.fixes.base import fix
 

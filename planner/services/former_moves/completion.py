@@ -7,8 +7,8 @@ from typing import cast
 
 from django.db import transaction
 
-from planner.analysis.placement.model import instance_names
 from planner.engine import plan_json
+from planner.engine.analysis.placement.model import instance_names
 from planner.engine.core.plan import Plan
 from planner.engine.schema import FixedWave
 from planner.models import ConvertedMove, Plan as PlanRow

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
-from planner.analysis.waves import MoveGroup, join_groups
+from planner.engine.analysis.waves import MoveGroup, join_groups
 from planner.engine.core.guest_os import parse_guest_os
 from planner.engine.schema import Application
 from planner.importers.vms.inventory import SourceVm

@@ -6,7 +6,7 @@ The pilot consists of whole groups, or of a *sample*: the first few pieces of a 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from planner.analysis.waves import (
+from planner.engine.analysis.waves import (
     MoveGroup,
     MoveRules,
     Wave,

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import accumulate, pairwise
 
-from planner.analysis.waves import Wave
+from planner.engine.analysis.waves import Wave
 from planner.services.former_moves.settings import USUAL, WaveSettings
 
 NOTICE_DAYS = 28  # default lead time from today to the first wave

@@ -3,8 +3,8 @@
 import datetime
 from dataclasses import dataclass, field
 
-from planner.analysis.waves import MoveRules
 from planner.engine import plan_json
+from planner.engine.analysis.waves import MoveRules
 from planner.engine.schema import Application
 from planner.engine.schema.migration import Criticality, Method
 from planner.models import Plan as PlanRow

@@ -6,7 +6,6 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from planner.analysis.failures import FailureResult
 from planner.documents.content.blocks import Block, Callout, Figure, Text
 from planner.documents.content.document import ACCENT, clean_texts
 from planner.documents.content.document_info import DocumentInfo
@@ -58,6 +57,7 @@ from planner.documents.proposal.failure_lines import assumes_power_feeds
 from planner.documents.proposal.failures import first_room_failure
 from planner.documents.proposal.preparation import gather_facts
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.analysis.failures import FailureResult
 from planner.engine.core.plan import Plan
 from planner.models import Release, Revision
 from planner.offers import offer_json

@@ -12,9 +12,9 @@ from typing import Any, get_origin
 from django import forms
 from django.forms.boundfield import BoundWidget
 
-from planner.analysis.network_layout.proposed_addresses import proposed_addresses
 from planner.designer.questions.name_texts import read_unit
 from planner.engine import plan_json
+from planner.engine.analysis.network_layout.proposed_addresses import proposed_addresses
 from planner.engine.core.assumptions import confirm, is_assumed
 from planner.engine.core.field_paths import leaves
 from planner.engine.core.guessed_hardware import guessed_places

@@ -12,7 +12,7 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.analysis.several_clusters import reserved_names
+from planner.engine.analysis.several_clusters import reserved_names
 from planner.engine.core.hardware import model_name, model_of
 from planner.engine.core.labels import choices
 from planner.engine.core.model_groups import ModelGroup, group_by_model, replace_models

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 
-from planner.analysis.network_layout.proposed_addresses import proposed_addresses
+from planner.engine.analysis.network_layout.proposed_addresses import proposed_addresses
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.paths import Position, part_at, path, replace_at
 from planner.engine.core.plan import Plan

@@ -5,8 +5,8 @@ from dataclasses import replace
 from itertools import islice
 from typing import Any, get_args
 
-from planner.analysis.network_layout.proposed_addresses import with_addresses
-from planner.analysis.several_clusters import reserved_names
+from planner.engine.analysis.network_layout.proposed_addresses import with_addresses
+from planner.engine.analysis.several_clusters import reserved_names
 from planner.engine.core.accepted_findings import remove_accepted
 from planner.engine.core.copies import copy_as
 from planner.engine.core.field_paths import leaves

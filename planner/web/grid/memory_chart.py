@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from planner.analysis.capacity.memory import MemorySum, memory_after_failures
+from planner.engine.analysis.capacity.memory import MemorySum, memory_after_failures
 from planner.engine.core.formatting import gib, pluralize
 from planner.engine.core.labels import label
 from planner.engine.core.plan import Plan

@@ -1,6 +1,6 @@
 """The ``ListSpec`` definitions for the Storage section: arrays, array ports, volumes and drives."""
 
-from planner.analysis.capacity.storage_pool import MIRROR_AND_PARITY
+from planner.engine.analysis.capacity.storage_pool import MIRROR_AND_PARITY
 from planner.engine.core.sections import NODE_KEYS
 from planner.web.grid.list_spec import Column, ListSpec, has, storage_is
 from planner.web.grid.lists import CABLE, IDENTITY, IN_RACK, PART_OWNED

@@ -4,8 +4,8 @@ from typing import NamedTuple
 
 from django.contrib import messages
 
-from planner.analysis.placement.model import instance_names
 from planner.change_plan.new_cluster.fixed_waves import planned_waves
+from planner.engine.analysis.placement.model import instance_names
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.wave_records import started_waves
 from planner.vm_moves.appliances import (

@@ -5,10 +5,10 @@ from typing import Any
 
 from crispy_forms.layout import Div
 
-from planner.analysis.new_cluster import replaces_all_servers
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.questions.shared_storage import controllers
 from planner.designer.stages.storage import BLOCK_STORAGE
+from planner.engine.analysis.new_cluster import replaces_all_servers
 from planner.engine.core.baseline import is_other_storage
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.designer.questions.between_rooms import round_trip_ms, route_gbps, routes
 from planner.designer.questions.rooms import entered_rooms
 from planner.designer.wiring import duties
+from planner.engine.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import and_list, choice, join_names, windows_size
 from planner.engine.core.grouping import by_key

@@ -4,9 +4,13 @@ from collections.abc import Iterator
 
 from crispy_forms.layout import Div
 
-from planner.analysis.capacity.license_needs import needs_by_node
-from planner.analysis.capacity.licenses import windows_guests
-from planner.analysis.capacity.owned_licenses import (
+from planner.designer.license_costs import list_cost
+from planner.designer.questions.answers import Answers
+from planner.designer.running_cluster import is_description
+from planner.documents.chapters.license_count import describe_license_count
+from planner.engine.analysis.capacity.license_needs import needs_by_node
+from planner.engine.analysis.capacity.licenses import windows_guests
+from planner.engine.analysis.capacity.owned_licenses import (
     cores_to_buy,
     in_edition,
     is_counted_in_cores,
@@ -15,10 +19,6 @@ from planner.analysis.capacity.owned_licenses import (
     planned_shortfalls,
     unlicensed_cores,
 )
-from planner.designer.license_costs import list_cost
-from planner.designer.questions.answers import Answers
-from planner.designer.running_cluster import is_description
-from planner.documents.chapters.license_count import describe_license_count
 from planner.engine.core.formatting import and_list, number
 from planner.engine.core.labels import choices, version_name
 from planner.engine.core.ownership import can_be_today

@@ -3,10 +3,14 @@
 import math
 from collections.abc import Iterator
 
-from planner.analysis.capacity.array_space import ArraySpace, array_spaces, may_be_rated_in_tib
-from planner.analysis.capacity.storage_need import sizes_after_retirement
-from planner.analysis.capacity.volume_space import volume_spaces
-from planner.analysis.resiliency import RESILIENCY_WORDS
+from planner.engine.analysis.capacity.array_space import (
+    ArraySpace,
+    array_spaces,
+    may_be_rated_in_tib,
+)
+from planner.engine.analysis.capacity.storage_need import sizes_after_retirement
+from planner.engine.analysis.capacity.volume_space import volume_spaces
+from planner.engine.analysis.resiliency import RESILIENCY_WORDS
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import (
     GIB_PER_TIB,

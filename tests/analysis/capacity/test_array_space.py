@@ -1,4 +1,4 @@
-from planner.analysis.capacity.array_space import array_spaces
+from planner.engine.analysis.capacity.array_space import array_spaces
 from planner.rules.checks.storage.storage import array_too_small
 from tests.support.builders import a_plan, a_volume, an_array, storage
 

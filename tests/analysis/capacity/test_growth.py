@@ -2,7 +2,7 @@ import math
 
 import pytest
 
-from planner.analysis.capacity.growth import runway
+from planner.engine.analysis.capacity.growth import runway
 from planner.engine.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, a_volume, storage
 

@@ -5,8 +5,8 @@ from itertools import combinations, permutations
 import pytest
 from hypothesis import given, settings, strategies as st
 
-from planner.analysis.capacity.licenses import licenses, max_guests_by_node, needs_rights
-from planner.analysis.placement import place_after_failure, place_all
+from planner.engine.analysis.capacity.licenses import licenses, max_guests_by_node, needs_rights
+from planner.engine.analysis.placement import place_after_failure, place_all
 from planner.engine.schema import CapacityPolicy, Host
 from tests.analysis.placement.cases import a_case
 from tests.support.builders import a_node, a_plan, a_vm

@@ -9,8 +9,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.capacity.pool_footprint import PoolServers, spread_volume
-from planner.analysis.capacity.storage_pool import pool_space
+from planner.engine.analysis.capacity.pool_footprint import PoolServers, spread_volume
+from planner.engine.analysis.capacity.storage_pool import pool_space
 from planner.engine.schema import Drive
 from tests.support.builders import a_node, a_plan, a_volume, storage
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.analysis.connections.cable_labels import (
+from planner.engine.analysis.connections.cable_labels import (
     DEFAULT_PATTERN,
     CableEnd,
     InvalidPatternError,

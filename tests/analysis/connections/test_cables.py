@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.connections.cables import cables
-from planner.analysis.connections.direct_cables import second_ends
+from planner.engine.analysis.connections.cables import cables
+from planner.engine.analysis.connections.direct_cables import second_ends
 from planner.engine.schema import ArrayPort, Cable, Site, Storage
 from tests.designs import DESIGNS
 from tests.support.builders import (

@@ -5,7 +5,7 @@ from ipaddress import ip_address, ip_network
 
 import pytest
 
-from planner.analysis.connections.subnets import addresses_in_use, subnet_uses
+from planner.engine.analysis.connections.subnets import addresses_in_use, subnet_uses
 from tests.designs import DESIGNS
 from tests.support.builders import a_network, a_plan
 

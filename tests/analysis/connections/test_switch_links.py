@@ -2,11 +2,16 @@
 
 import pytest
 
-from planner.analysis.connections.switch_links import SwitchLink, Uplink, switch_links, uplinks
-from planner.analysis.connections.switch_networks import link_networks, uplink_networks
-from planner.analysis.failures import Component, simulate_failure
 from planner.designer.answering import derive
 from planner.engine import plan_json
+from planner.engine.analysis.connections.switch_links import (
+    SwitchLink,
+    Uplink,
+    switch_links,
+    uplinks,
+)
+from planner.engine.analysis.connections.switch_networks import link_networks, uplink_networks
+from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.core.merge import merge
 from planner.engine.core.plan_templates import for_other_clients
 from planner.engine.core.renaming import rename_references

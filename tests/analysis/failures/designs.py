@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.analysis.failures import failure_matrix, parse_components, simulate_failure
+from planner.engine.analysis.failures import failure_matrix, parse_components, simulate_failure
 from planner.engine.schema import Drive, Quorum, Witness
 from tests.support.builders import a_vm, a_vm_disk, a_volume, example, storage
 

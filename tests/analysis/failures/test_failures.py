@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from planner.analysis.failures import (
+from planner.engine.analysis.failures import (
     EFFECTS,
     LABELS,
     Component,

@@ -5,16 +5,16 @@ from random import Random
 
 import pytest
 
-from planner.analysis.failures import (
+from planner.engine.analysis.failures import (
     EFFECTS,
     components_of,
     failure_matrix,
     parse_components,
     simulate_failure,
 )
-from planner.analysis.failures.effects import RANKS
-from planner.analysis.failures.vm_outcomes import SharedResults
-from planner.analysis.placement import place_all
+from planner.engine.analysis.failures.effects import RANKS
+from planner.engine.analysis.failures.vm_outcomes import SharedResults
+from planner.engine.analysis.placement import place_all
 from planner.engine.schema import (
     ArrayPort,
     Interface,

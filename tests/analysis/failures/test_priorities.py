@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.failures import Component, simulate_failure
-from planner.analysis.placement import place_all
+from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.analysis.placement import place_all
 from tests.support.running import running_cluster
 
 

@@ -4,7 +4,7 @@ from itertools import permutations
 
 import pytest
 
-from planner.analysis.failures.prerequisites import failure_prerequisites
+from planner.engine.analysis.failures.prerequisites import failure_prerequisites
 from planner.engine.schema import Quorum, Site, SiteLink, Witness
 from tests.analysis.failures.designs import fail
 from tests.support.builders import a_node, a_plan

@@ -2,10 +2,10 @@
 
 import pytest
 
-from planner.analysis.connections.fibre_channel_zones import build_fabric_zones
-from planner.analysis.failures import failure_matrix
-from planner.analysis.failures.vm_requirements import intact_cluster
 from planner.documents.build_steps.node_data import node_data
+from planner.engine.analysis.connections.fibre_channel_zones import build_fabric_zones
+from planner.engine.analysis.failures import failure_matrix
+from planner.engine.analysis.failures.vm_requirements import intact_cluster
 from planner.engine.core.standby import standby_ports
 from planner.rules.checks.network.addresses import duplicate_address
 from planner.rules.checks.network.subnets import iscsi_nics_in_one_subnet

@@ -5,8 +5,8 @@ from ipaddress import ip_address, ip_network
 
 import pytest
 
-from planner.analysis.connections.subnets import addresses_in_use
-from planner.analysis.network_layout.proposed_addresses import proposed_addresses
+from planner.engine.analysis.connections.subnets import addresses_in_use
+from planner.engine.analysis.network_layout.proposed_addresses import proposed_addresses
 from planner.engine.core.paths import part_at, replace_at
 from planner.engine.schema import ClusterAddress
 from tests.designs import DESIGNS

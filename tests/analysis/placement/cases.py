@@ -7,7 +7,7 @@ from random import Random
 import highspy
 import numpy as np
 
-from planner.analysis.capacity.memory import node_memory
+from planner.engine.analysis.capacity.memory import node_memory
 from planner.engine.schema import CapacityPolicy, Cluster, ClusterProperties
 from tests.support.builders import a_nic, a_node, a_plan, a_vm
 

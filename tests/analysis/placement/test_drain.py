@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.placement.drain import PatchRound, drain_node
+from planner.engine.analysis.placement.drain import PatchRound, drain_node
 from planner.engine.schema import LiveMigration
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, an_interface
 

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.placement.drain import drain_node
-from planner.analysis.placement.placement import place_all
+from planner.engine.analysis.placement.drain import drain_node
+from planner.engine.analysis.placement.placement import place_all
 from planner.engine.schema import LiveMigration, Processor
 from tests.support.builders import a_node, a_plan, a_vm
 

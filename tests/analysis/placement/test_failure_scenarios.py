@@ -6,8 +6,8 @@ from math import comb
 
 import pytest
 
-from planner.analysis.placement import place_after_failure
-from planner.analysis.placement.failure_scenarios import (
+from planner.engine.analysis.placement import place_after_failure
+from planner.engine.analysis.placement.failure_scenarios import (
     failure_during_maintenance,
     failure_scenarios,
 )

@@ -5,12 +5,12 @@ from itertools import product
 from math import ceil
 from random import Random
 
-from planner.analysis.placement.feasibility import fullest_sums
-from planner.analysis.placement.model import PARTS_OF_A_GIB, NodeRoom, VmKind
-from planner.analysis.placement.node_capacity import NodeCapacity
-from planner.analysis.placement.packing import pack_vms
-from planner.analysis.placement.placement import STEPS
-from planner.analysis.placement.tolerance import placement_tolerance
+from planner.engine.analysis.placement.feasibility import fullest_sums
+from planner.engine.analysis.placement.model import PARTS_OF_A_GIB, NodeRoom, VmKind
+from planner.engine.analysis.placement.node_capacity import NodeCapacity
+from planner.engine.analysis.placement.packing import pack_vms
+from planner.engine.analysis.placement.placement import STEPS
+from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.schema import CapacityPolicy
 from tests.sizing.worked_examples import LARGE_WITH_OFF
 from tests.support.builders import a_node, a_plan, a_vm

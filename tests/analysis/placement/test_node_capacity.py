@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.analysis.placement.model import NodeRoom, VmKind
-from planner.analysis.placement.node_capacity import NodeCapacity
+from planner.engine.analysis.placement.model import NodeRoom, VmKind
+from planner.engine.analysis.placement.node_capacity import NodeCapacity
 
 VM = VmKind(memory=8, vcpus=4, nodes=1, exclusive=0)
 

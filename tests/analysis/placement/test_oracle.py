@@ -5,9 +5,9 @@ from itertools import combinations
 
 import pytest
 
-from planner.analysis.placement import place_after_failure, place_all
-from planner.analysis.placement.placement import place_all_with_growth
-from planner.analysis.placement.tolerance import placement_tolerance
+from planner.engine.analysis.placement import place_after_failure, place_all
+from planner.engine.analysis.placement.placement import place_all_with_growth
+from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.schema import Storage
 from tests.analysis.placement.cases import a_case, fits
 from tests.support.generated import count_cases

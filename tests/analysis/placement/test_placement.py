@@ -1,6 +1,6 @@
 """Tests of VM placement, using examples that are small enough to verify by hand."""
 
-from planner.analysis.placement import place_after_failure, place_all
+from planner.engine.analysis.placement import place_after_failure, place_all
 from planner.engine.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm
 

@@ -3,13 +3,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.failures import Component, simulate_failure
-from planner.analysis.placement.site_loss import site_losses
-from planner.analysis.placement.tolerance import placement_tolerance
-from planner.analysis.placement.tolerance_json import capacity_json
 from planner.cli.capacity import capacity_lines
 from planner.documents.chapters.capacity import undecided_fields
 from planner.documents.chapters.site_capacity import site_answer, site_table
+from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.analysis.placement.site_loss import site_losses
+from planner.engine.analysis.placement.tolerance import placement_tolerance
+from planner.engine.analysis.placement.tolerance_json import capacity_json
 from planner.engine.schema import CapacityPolicy, Processor, Site
 from planner.rules import check
 from planner.rules.checks.capacity.reserve import no_growth_without_a_site, none_for_a_site

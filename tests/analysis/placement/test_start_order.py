@@ -1,6 +1,6 @@
 import pytest
 
-from planner.analysis.placement.start_order import circular_dependencies
+from planner.engine.analysis.placement.start_order import circular_dependencies
 from tests.support.builders import a_plan, a_vm
 
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from planner import cli
-from planner.analysis.placement.tolerance import placement_tolerance
+from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.schema import CapacityPolicy
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm
 

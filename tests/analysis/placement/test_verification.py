@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.analysis.placement import Placement
+from planner.engine.analysis.placement import Placement
 from planner.engine.schema import CapacityPolicy, Cluster, ClusterProperties
 from tests.support.builders import a_nic, a_node, a_plan, a_vm
 from tests.support.placement_faults import placement_faults

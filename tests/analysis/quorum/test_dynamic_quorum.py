@@ -8,7 +8,7 @@ from itertools import combinations
 
 import pytest
 
-from planner.analysis.quorum.dynamic_quorum import (
+from planner.engine.analysis.quorum.dynamic_quorum import (
     Partition,
     initial_votes,
     possible_survivors,

@@ -7,8 +7,8 @@ from itertools import product
 
 import pytest
 
-from planner.analysis.quorum.dynamic_quorum import initial_votes
-from planner.analysis.quorum.fault_tolerance import (
+from planner.engine.analysis.quorum.dynamic_quorum import initial_votes
+from planner.engine.analysis.quorum.fault_tolerance import (
     ClusterFate,
     simultaneous_failures,
     successive_failures,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.analysis.quorum.pool_quorum import has_majority, tolerated_server_failures
+from planner.engine.analysis.quorum.pool_quorum import has_majority, tolerated_server_failures
 from planner.engine.schema import Drive
 from tests.support.builders import a_node, a_plan
 

@@ -4,15 +4,15 @@ from itertools import permutations
 
 import pytest
 
-from planner.analysis.failures import Component, simulate_failure
-from planner.analysis.quorum.sites import site_topology
-from planner.analysis.quorum.timeline import (
+from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.analysis.quorum.sites import site_topology
+from planner.engine.analysis.quorum.timeline import (
     WITNESS,
     QuorumComponent,
     failures_left,
     simulate_events,
 )
-from planner.analysis.quorum.timeline_text import step_text
+from planner.engine.analysis.quorum.timeline_text import step_text
 from planner.engine.schema import Quorum, Site, SiteLink, Witness
 from tests.support.builders import a_node, a_plan, a_volume, an_array, example, storage
 

@@ -1,6 +1,6 @@
 import pytest
 
-from planner.analysis.quorum.votes import NodeVote, vote_table
+from planner.engine.analysis.quorum.votes import NodeVote, vote_table
 from planner.engine.schema import Quorum, Witness
 from tests.support.builders import a_node, a_plan
 

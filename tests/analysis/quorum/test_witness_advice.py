@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.quorum.witness_advice import witness_advice
+from planner.engine.analysis.quorum.witness_advice import witness_advice
 from planner.engine.schema import Directory, Quorum, Site, Witness
 from planner.rules import check
 from tests.support.builders import a_node, a_plan, example, storage

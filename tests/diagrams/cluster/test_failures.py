@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.failures import components_of
-from planner.analysis.failures.failed_components import FailedComponents
-from planner.analysis.placement import place_all
+from planner.engine.analysis.failures import components_of
+from planner.engine.analysis.failures.failed_components import FailedComponents
+from planner.engine.analysis.placement import place_all
 from tests.diagrams.cluster.plans import (
     cables_in,
     failure_of,

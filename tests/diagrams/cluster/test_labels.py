@@ -4,7 +4,6 @@ from itertools import combinations
 
 import pytest
 
-from planner.analysis.failures import components_of, simulate_failure
 from planner.diagrams.cluster import DrawingOptions, draw_cluster
 from planner.diagrams.cluster.key import key_shapes
 from planner.diagrams.cluster.labels import MIN_SIZE, NAME, fit
@@ -12,6 +11,7 @@ from planner.diagrams.cluster.model import Part, Store
 from planner.diagrams.cluster.part_shapes import StoreShape
 from planner.diagrams.cluster.shapes import Rect, Text, walk
 from planner.diagrams.text import ASCENT, DESCENT, width_of
+from planner.engine.analysis.failures import components_of, simulate_failure
 from tests.designs import DESIGNS
 from tests.diagrams.cluster.plans import LONG_PREFIX, failure_of, link_to, plans
 from tests.diagrams.measuring import inside, meet

@@ -3,10 +3,10 @@
 import re
 from dataclasses import replace
 
-from planner.analysis.network_atc import with_network_atc
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.troubleshooting import remedies
 from planner.documents.content.steps import Commands, instructions, plain_lines
+from planner.engine.analysis.network_atc import with_network_atc
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import VERSIONS, at_least
 from planner.engine.schema import Interface, NicTeam, RecoveryGroup, VirtualSan, VmHba

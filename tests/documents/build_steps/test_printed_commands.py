@@ -6,7 +6,6 @@ from functools import cache
 
 import pytest
 
-from planner.analysis.network_atc import with_network_atc
 from planner.documents.acceptance.numbered import numbered_tests
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.command_line import argument, command, netsh
@@ -17,6 +16,7 @@ from planner.documents.build_steps.script_files import script_text
 from planner.documents.build_steps.troubleshooting import remedies
 from planner.documents.chapters.operation import duties
 from planner.documents.content.steps import instructions
+from planner.engine.analysis.network_atc import with_network_atc
 from planner.engine.core.plan import VERSIONS
 from tests.documents.build_steps.plans import (
     all_plans,

@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.placement.tolerance import placement_tolerance
 from planner.cli.capacity import capacity_lines
 from planner.designer.quick_start import quick_start
 from planner.documents.proposal.english.prices import prices
@@ -13,6 +12,7 @@ from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.preparation import prepare
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.schema import RecoveryGroup, Requirement
 from planner.offers.schema import Contact, Option, Provider
 from planner.rules import check

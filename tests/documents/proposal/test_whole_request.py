@@ -5,12 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.backup_storage import backup_tb
 from planner.change_plan import change_plan
 from planner.change_plan.work import AddTemporaryController
 from planner.documents.build_steps import steps
 from planner.documents.deal.covers import listed_kind
 from planner.documents.proposal.preparation import remarks
+from planner.engine.analysis.backup_storage import backup_tb
 from planner.engine.core.baseline import start_change
 from planner.engine.schema import MigrationChoices
 from planner.offers.bill_of_materials import bill_of_materials

@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.failures import Component, simulate_failure
 from planner.documents.proposal.failures import outcome_of
 from planner.documents.proposal.preparation import prepare, remarks
+from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.schema import Vm
 from planner.offers.schema import Price, Term
 from tests.analysis.failures.designs import with_arrays

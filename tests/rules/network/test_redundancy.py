@@ -2,8 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.failures import Component, simulate_failure
 from planner.designer.quick_start import quick_start
+from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.core.accepted_findings import subject_state
 from planner.engine.schema import AcceptedFinding
 from planner.rules import Problem, Unknown, check

@@ -7,13 +7,13 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.analysis.capacity.volume_space import volume_spaces
 from planner.designer.answering import derive
 from planner.designer.questions.answers import default_answers
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
 from planner.documents.chapters.capacity import side_by_side
 from planner.documents.chapters.memory import memory
+from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.core.paths import change_part
 from planner.rules import check
 from planner.rules.team_policy import TeamPolicy

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.analysis.failures import failure_matrix, parse_components, simulate_failure
+from planner.engine.analysis.failures import failure_matrix, parse_components, simulate_failure
 from planner.engine.schema import Quorum, Witness
 from planner.rules import check
 from planner.web.analysis.failure_outcome import intact_outcome

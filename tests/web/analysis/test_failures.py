@@ -8,8 +8,8 @@ import pytest
 from django.urls import reverse
 from lxml.html import fromstring
 
-from planner.analysis.failures import components_of
-from planner.analysis.failures.components import KINDS
+from planner.engine.analysis.failures import components_of
+from planner.engine.analysis.failures.components import KINDS
 from planner.engine.schema import LiveMigration, Quorum, RecoveryGroup, Site, Witness
 from planner.services.plans.saving import create_plan
 from planner.web.failure_selection import GROUPS

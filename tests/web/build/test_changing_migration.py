@@ -13,8 +13,8 @@ from random import Random
 import pytest
 from django.urls import reverse
 
-from planner.analysis.placement.model import vm_instances
 from planner.designer.stages.vms import vm_row
+from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.paths import change_part
 from planner.engine.core.renaming import without_broken_references
 from planner.services.plans.saving import create_plan, save_with_others

@@ -6,8 +6,8 @@ import pytest
 from django.urls import reverse
 
 from clusterwright import quick_start
-from planner.analysis.failures import Component, simulate_failure
-from planner.analysis.recovery import recovery_groups
+from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.analysis.recovery import recovery_groups
 from planner.engine.core.paths import with_value
 from planner.engine.schema import RecoveryGroup
 from planner.rules import check

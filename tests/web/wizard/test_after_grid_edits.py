@@ -3,8 +3,8 @@
 import pytest
 from django.urls import reverse
 
-from planner.analysis.several_clusters import addresses_used_twice
 from planner.designer.quick_start import quick_start
+from planner.engine.analysis.several_clusters import addresses_used_twice
 from planner.engine.core.assumptions import assumed_places
 from planner.models import Plan as PlanRow
 from planner.rules import Level, check

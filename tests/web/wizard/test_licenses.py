@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from planner.analysis.capacity.owned_licenses import unlicensed_cores
 from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import quick_start
 from planner.engine import plan_json
+from planner.engine.analysis.capacity.owned_licenses import unlicensed_cores
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.paths import change_part
 from planner.engine.schema import OwnedLicenses

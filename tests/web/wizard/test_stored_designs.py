@@ -10,9 +10,9 @@ from ipaddress import ip_address, ip_network
 
 import pytest
 
-from planner.analysis.capacity.volume_space import volume_spaces
 from planner.designer.answering import answers_of, change_answers
 from planner.engine import plan_json
+from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.core.assumptions import confirm
 from planner.services.offers.first_offer import create_first_offer
 from tests.sizing.answer_sets import DATA

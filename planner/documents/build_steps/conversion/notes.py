@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.unnamed_vms import has_invented_name
 from planner.documents.build_steps.model import Step, once
 from planner.documents.build_steps.name_lists import MAX_NAMES, awaits_nodes
 from planner.documents.build_steps.tpm_certificates import STORE_NAME
@@ -11,6 +10,7 @@ from planner.documents.build_steps.vm_commands import (
     configure_commands,
 )
 from planner.documents.build_steps.vm_data import vms_by_unusual_setting
+from planner.engine.analysis.unnamed_vms import has_invented_name
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.formatting import and_list, join_names

@@ -3,8 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.capacity.licenses import windows_guests
-from planner.analysis.waves import is_domain_controller
 from planner.documents.build_steps.conversion import tools
 from planner.documents.build_steps.conversion.notes import (
     configure,
@@ -22,6 +20,8 @@ from planner.documents.build_steps.vm_commands import (
 )
 from planner.documents.build_steps.vms import assign_gpus
 from planner.documents.content.steps import Caution
+from planner.engine.analysis.capacity.licenses import windows_guests
+from planner.engine.analysis.waves import is_domain_controller
 from planner.engine.core.formatting import and_list, join_names
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.vm_origins import has_only_physical, rows_of, source_vm

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import Task
 from planner.change_plan.kept_hosts.tasks import COMPATIBILITY_KEY
 from planner.change_plan.kept_hosts.work import EnableCompatibility
@@ -15,6 +14,7 @@ from planner.documents.build_steps.model import Step, as_unit, once
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 

@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.unnamed_vms import describe_vms
 from planner.change_plan import Task
 from planner.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
 from planner.documents.build_steps import tpm_certificates as tpm
@@ -17,6 +16,7 @@ from planner.documents.build_steps.temporary_controller import keep_domain_contr
 from planner.documents.build_steps.waves import access, transfer
 from planner.documents.change_steps.transition import RACK
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import storage_size
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan, at_least

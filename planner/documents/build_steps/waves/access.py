@@ -4,7 +4,6 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.analysis.network_atc import uses_network_atc
 from planner.documents.build_steps import tpm_certificates as tpm
 from planner.documents.build_steps.command_line import Code, literal
 from planner.documents.build_steps.identity import DOMAIN_CONTROLLER
@@ -14,6 +13,7 @@ from planner.documents.build_steps.plan_terms import hyper_v_switch_name
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.route import existing_hosts
 from planner.documents.content.steps import Caution
+from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan, at_least
 from planner.vm_moves.choices import choices_of

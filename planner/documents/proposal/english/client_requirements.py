@@ -7,10 +7,6 @@ a requirement manually, in which case its ``evidence`` becomes the answer's ``re
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.analysis.capacity.owned_licenses import is_licensed_for
-from planner.analysis.failures import FailureResult
-from planner.analysis.failures.effects import UNNOTICED
-from planner.analysis.requirements import AnsweredRequirement
 from planner.documents.acceptance.test_cases import choose_failover_tests
 from planner.documents.content.blocks import Block, Heading, Table, TableCell, make_trimmed_table
 from planner.documents.proposal.english.failure_summaries import survives_either_room
@@ -26,6 +22,10 @@ from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failure_lines import FailureLine
 from planner.documents.proposal.failures import SUBJECTS, outcome_of
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.analysis.capacity.owned_licenses import is_licensed_for
+from planner.engine.analysis.failures import FailureResult
+from planner.engine.analysis.failures.effects import UNNOTICED
+from planner.engine.analysis.requirements import AnsweredRequirement
 from planner.engine.schema import Requirement
 from planner.offers.clauses import Clause
 from planner.offers.schema import Goal

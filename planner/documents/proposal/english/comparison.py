@@ -4,7 +4,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.analysis.failures.effects import UNNOTICED
 from planner.documents.content.blocks import DASH, Block, Heading, Strong, Table, TableCell, Text
 from planner.documents.proposal.english.failure_table import simulation_limits
 from planner.documents.proposal.english.failures import describe_line, describe_recovery
@@ -33,6 +32,7 @@ from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failure_lines import FailureLine
 from planner.documents.proposal.headroom import ClusterLoad, Usage
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.analysis.failures.effects import UNNOTICED
 from planner.engine.core.formatting import and_list, format_rounded
 from planner.engine.core.grouping import by_key
 from planner.engine.core.labels import system_name

@@ -4,13 +4,13 @@ from collections.abc import Callable
 from datetime import date
 from typing import NamedTuple
 
-from planner.analysis.connections.storage_speed import SLOW_GBPS, storage_gbps
 from planner.documents.proposal.change_effects import Impact, keeps_array
 from planner.documents.proposal.english.weaknesses import describe_weakness, worst_weakness
 from planner.documents.proposal.english.words import growth, join_with_or
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failure_lines import assumes_power_feeds
 from planner.documents.proposal.headroom import Shortage
+from planner.engine.analysis.connections.storage_speed import SLOW_GBPS, storage_gbps
 from planner.engine.core import formatting
 from planner.engine.core.hosted_arrays import physical_arrays
 from planner.offers.client_request import Concern

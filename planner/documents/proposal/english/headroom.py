@@ -6,8 +6,6 @@ are unavailable at today's load, and its ``left_out`` VMs do not fit after the p
 
 from collections.abc import Iterator
 
-from planner.analysis.capacity.owned_licenses import is_licensed_for
-from planner.analysis.placement.site_loss import site_losses
 from planner.documents.content.blocks import Block, Figure, Text
 from planner.documents.proposal.english.failures import location_name
 from planner.documents.proposal.english.words import growth, percent, storage_size
@@ -20,6 +18,8 @@ from planner.documents.proposal.headroom import (
     site_lacks_only_cpu,
 )
 from planner.documents.proposal.pictures import CapacityRow, ResourceBar, capacity_picture
+from planner.engine.analysis.capacity.owned_licenses import is_licensed_for
+from planner.engine.analysis.placement.site_loss import site_losses
 from planner.engine.core.rooms import site_noun
 
 STATES = ("Normal operation", "One server down", "Failure during maintenance")

@@ -3,7 +3,6 @@
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
-from planner.analysis.new_cluster import NEEDS_NEW_CLUSTER, new_cluster_cause
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.deadlines import MissedDeadline
 from planner.change_plan.domain_outages import first_domain_outage
@@ -27,6 +26,7 @@ from planner.documents.proposal.english.work_overview import work_overview
 from planner.documents.proposal.fault_outcomes import outcomes_by_kind
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.work_periods import outage_minutes
+from planner.engine.analysis.new_cluster import NEEDS_NEW_CLUSTER, new_cluster_cause
 from planner.engine.core.formatting import gib, hours
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

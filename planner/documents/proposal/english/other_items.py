@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.backup_storage import backup_tb, second_copy_tb
 from planner.documents.content.blocks import Block, Definitions, Text
 from planner.documents.proposal.english.extra_work import (
     client_goods,
@@ -14,6 +13,7 @@ from planner.documents.proposal.english.recovery import recovery_conditions
 from planner.documents.proposal.english.replication import recovery_hosts, replication
 from planner.documents.proposal.english.words import count_with_noun, options_named
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.analysis.backup_storage import backup_tb, second_copy_tb
 from planner.engine.core.backup import sold_protection, sold_retention, without_backup_vm
 from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key

@@ -1,6 +1,6 @@
 """Proposal text on disaster recovery that depends on more than the cluster being sold."""
 
-from planner.analysis.recovery import GroupRecovery, duration, recovery_groups
+from planner.engine.analysis.recovery import GroupRecovery, duration, recovery_groups
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
 from planner.offers.clusters import clusters_of

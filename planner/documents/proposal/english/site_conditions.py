@@ -1,6 +1,6 @@
 """What a cluster needs, beyond the hardware that is sold, to survive the loss of a site."""
 
-from planner.analysis.failures.room_conditions import survival_conditions
+from planner.engine.analysis.failures.room_conditions import survival_conditions
 from planner.engine.core.plan import Plan
 
 

@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.analysis.failures.effects import OUTAGE
 from planner.documents.content.blocks import Callout
 from planner.documents.proposal.english.failures import describe_failure, describe_line
 from planner.documents.proposal.english.words import sentence
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failure_lines import FailureLine
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.analysis.failures.effects import OUTAGE
 from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
 from planner.rules.expected_outages import is_expected_outage

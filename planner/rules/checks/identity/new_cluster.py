@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.new_cluster import clashes, is_new_cluster
+from planner.engine.analysis.new_cluster import clashes, is_new_cluster
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
 from planner.rules.base import Level, Problem, rule

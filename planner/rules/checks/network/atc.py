@@ -5,7 +5,7 @@ An intent tells Network ATC which types of traffic a set of NICs carries on ever
 
 from collections.abc import Iterable, Iterator
 
-from planner.analysis.network_atc import (
+from planner.engine.analysis.network_atc import (
     Intent,
     has_rdma,
     host_adapter,
@@ -14,7 +14,7 @@ from planner.analysis.network_atc import (
     uses_network_atc,
     with_network_atc,
 )
-from planner.analysis.new_cluster import upgraded_from
+from planner.engine.analysis.new_cluster import upgraded_from
 from planner.engine.core.formatting import and_list, join_names, pluralize
 from planner.engine.core.host_ports import host_networks, is_direct, uses_weights
 from planner.engine.core.labels import version_name

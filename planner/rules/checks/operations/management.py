@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.virtualization_mode import conditions
+from planner.engine.analysis.virtualization_mode import conditions
 from planner.engine.core.plan import Plan
 from planner.rules.base import Level, Problem, Unknown, rule
 from planner.rules.facts import source

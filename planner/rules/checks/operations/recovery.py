@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.recovery import GroupRecovery, duration, recovery_groups, slow_links
+from planner.engine.analysis.recovery import GroupRecovery, duration, recovery_groups, slow_links
 from planner.engine.core.applications import Application, applications_of
 from planner.engine.core.formatting import format_rounded, join_names, pluralize
 from planner.engine.core.labels import choices, version_name

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.requirements import Answer, answer_requirement
+from planner.engine.analysis.requirements import Answer, answer_requirement
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
 from planner.rules.base import Level, Problem, Unknown, rule

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.connections.array_cables import ArrayCable
-from planner.analysis.connections.storage_paths import array_cables
+from planner.engine.analysis.connections.array_cables import ArrayCable
+from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.connections.storage_paths import cabled_paths, independent_ports
+from planner.engine.analysis.connections.storage_paths import cabled_paths, independent_ports
 from planner.engine.core.array_types import is_equallogic_or_nimble
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import join_names

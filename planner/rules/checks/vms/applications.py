@@ -6,8 +6,8 @@ An application's support for a feature is True, False or None (not stated). Only
 import re
 from collections.abc import Iterator
 
-from planner.analysis.capacity.processors import processors_with_nodes_down
-from planner.analysis.failures.volume_state import array_of_volume
+from planner.engine.analysis.capacity.processors import processors_with_nodes_down
+from planner.engine.analysis.failures.volume_state import array_of_volume
 from planner.engine.core.applications import APPLICATIONS, applications, vms_by_application
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.host_devices import has_assigned_device, uses_gpu_partition

@@ -2,21 +2,21 @@
 
 from collections.abc import Iterator
 
-from planner.analysis.capacity.nodes_down import loses_pool_volumes
-from planner.analysis.quorum.dynamic_quorum import dynamic_witness, initial_votes
-from planner.analysis.quorum.fault_tolerance import (
-    ClusterFate,
-    LostVotes,
-    simultaneous_failures,
-    successive_failures,
-)
-from planner.analysis.quorum.votes import VoteTable, vote_table
 from planner.documents.chapters.quorum import (
     quorum_outcomes,
     vote_failures,
     vote_tables,
 )
 from planner.documents.content.blocks import Table, TableCell
+from planner.engine.analysis.capacity.nodes_down import loses_pool_volumes
+from planner.engine.analysis.quorum.dynamic_quorum import dynamic_witness, initial_votes
+from planner.engine.analysis.quorum.fault_tolerance import (
+    ClusterFate,
+    LostVotes,
+    simultaneous_failures,
+    successive_failures,
+)
+from planner.engine.analysis.quorum.votes import VoteTable, vote_table
 from planner.engine.core.formatting import choice
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

@@ -3,14 +3,18 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
-from planner.analysis.capacity.array_space import array_spaces
-from planner.analysis.capacity.storage_pool import drive_roles, pool_drives, pool_space
-from planner.analysis.capacity.usable_storage import pool_usable_gib, usable_storage_gib
-from planner.analysis.capacity.volume_space import VolumeSpace, unplaced_spaces, volume_spaces
 from planner.documents.chapters import iscsi_sessions
 from planner.documents.chapters.configuration import Setting, node_settings, tidy
 from planner.documents.chapters.storage import POOL, array_name
 from planner.documents.chapters.storage_sizing import pool_table
+from planner.engine.analysis.capacity.array_space import array_spaces
+from planner.engine.analysis.capacity.storage_pool import drive_roles, pool_drives, pool_space
+from planner.engine.analysis.capacity.usable_storage import pool_usable_gib, usable_storage_gib
+from planner.engine.analysis.capacity.volume_space import (
+    VolumeSpace,
+    unplaced_spaces,
+    volume_spaces,
+)
 from planner.engine.core.formatting import (
     TIMES,
     and_list,
