@@ -26,7 +26,7 @@ from typing import Any, NamedTuple
 import clusterwright
 from planner.engine.analysis.capacity.license_needs import needs_by_node
 from planner.engine.core.plan import Plan
-from planner.rules.report import FAULTS
+from planner.engine.rules.report import FAULTS
 
 MAX_MEDIAN, MAX_WORST = 0.05, 0.16
 WORKLOADS, ANSWER_FILES = 60, 120

@@ -26,7 +26,7 @@ from planner.documents.html import document_html
 from planner.documents.proposal import preparation
 from planner.engine import plan_json
 from planner.engine.core.plan import Plan
-from planner.rules import check
+from planner.engine.rules import check
 from tests.support.builders import EXAMPLES, example
 from tests.support.clusters import any_cluster, seeded
 from tests.support.offers import TODAY, offer_for

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any
 from clusterwright.arguments import require_mapping, require_number, require_plan, wrong_type
 from clusterwright.dates import Date, day_of
 from clusterwright.files import FilePath, read_content
-from planner import rules
 from planner.comparison import PlanComparison, compare_plans
+from planner.engine import rules
 from planner.engine.analysis.failures import (
     FailureMatrix,
     FailureResult,
@@ -22,10 +22,10 @@ from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.placement.tolerance_json import PlanCapacity
 from planner.engine.core.baseline import with_baseline
 from planner.engine.core.plan import Plan
-from planner.rules import Report, TeamPolicy
-from planner.rules.policy_file import policy_from_settings, read_policy
-from planner.rules.stages import Stage
-from planner.rules.team_policy import NO_POLICY
+from planner.engine.rules import Report, TeamPolicy
+from planner.engine.rules.policy_file import policy_from_settings, read_policy
+from planner.engine.rules.stages import Stage
+from planner.engine.rules.team_policy import NO_POLICY
 
 if TYPE_CHECKING:
     from planner.change_plan.overview import ChangeOverview

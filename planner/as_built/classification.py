@@ -8,8 +8,8 @@ from typing import Any
 from planner.comparison.change_lines import section_of_change
 from planner.comparison.changes import ORDER, Change
 from planner.engine.core.field_paths import empty_meaning, leaves
+from planner.engine.rules import Level
 from planner.engine.schema.nodes import UPGRADE_ROOM
-from planner.rules import Level
 
 # The consequences that deviations are reported with.
 MISSING = "The cluster has less redundancy or capacity than planned."

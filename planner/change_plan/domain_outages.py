@@ -15,7 +15,7 @@ from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan
 from planner.engine.core.vm_origins import migrated_rows
-from planner.rules.checks.identity.directory import directory_starts_without_cluster
+from planner.engine.rules.checks.identity.directory import directory_starts_without_cluster
 
 IN_TURNS = ("update_vm_versions", "change_settings")  # The VMs need not be off at the same time.
 TEMPORARY_CONTROLLER_GIB = 4

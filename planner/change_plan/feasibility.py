@@ -3,9 +3,9 @@
 from planner.change_plan.starting_point import StartingPoint
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.rules.base import Level
-from planner.rules.engine import check
-from planner.rules.report import Finding
+from planner.engine.rules.base import Level
+from planner.engine.rules.engine import check
+from planner.engine.rules.report import Finding
 
 
 def introduced_blockers(today: Plan, plan: Plan) -> tuple[Finding, ...]:

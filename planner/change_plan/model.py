@@ -27,8 +27,8 @@ from planner.engine.analysis.plan_field import PlanField
 from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import and_list, gib, hours, pluralize
 from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.rules.report import Finding
 from planner.engine.schema import Network
-from planner.rules.report import Finding
 
 __all__ = [
     "DOWNTIME_LABELS", "ChangePlan", "Confirmation", "DomainOutage", "Downtime", "NewCluster",

@@ -6,8 +6,8 @@ from planner.change_plan.planning import change_plan
 from planner.change_plan.work import Prepare
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.plan import Plan
-from planner.rules.base import vm_subject
-from planner.rules.report import Report
+from planner.engine.rules.base import vm_subject
+from planner.engine.rules.report import Report
 
 TPM_CERTIFICATES = "vms.virtual-tpm-tied-to-host"
 

@@ -8,7 +8,7 @@ from planner.engine.core.added_parts import increase
 from planner.engine.core.hosted_arrays import hosted_arrays
 from planner.engine.core.plan import Plan
 from planner.engine.core.witness import is_useless
-from planner.rules.checks.storage.space import nearly_full_volumes
+from planner.engine.rules.checks.storage.space import nearly_full_volumes
 
 URGENT = "This comes first, because a volume is running out of space and nothing has to be bought."
 ADDS_POOL_SPACE = ("add_drives", "add_node", "replace_drives", "move_storage", "manual")

@@ -22,11 +22,11 @@ from planner.engine.core.formatting import VERDICT_WORDS, and_list, pluralize
 from planner.engine.core.labels import label
 from planner.engine.core.plan import Plan
 from planner.engine.core.subject_labels import field_at
+from planner.engine.rules import Level, Report, TeamPolicy
+from planner.engine.rules.causes import group_by_cause
+from planner.engine.rules.policy_file import read_policy
+from planner.engine.rules.stages import STAGES
 from planner.engine.schema.fields import normalize_date
-from planner.rules import Level, Report, TeamPolicy
-from planner.rules.causes import group_by_cause
-from planner.rules.policy_file import read_policy
-from planner.rules.stages import STAGES
 
 NOT_ACCEPTABLE = 1
 FAIL_ON = {  # worst first: each includes those before it

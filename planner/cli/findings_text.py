@@ -9,11 +9,11 @@ from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
 from planner.engine.core.question_sentences import question_sentence
 from planner.engine.core.subject_labels import question_key, subjects_label
+from planner.engine.rules import RULES, Finding, Level, Rule
+from planner.engine.rules.base import always
+from planner.engine.rules.facts import source
+from planner.engine.rules.problems import Problem, as_problems
 from planner.engine.schema import AcceptedFinding
-from planner.rules import RULES, Finding, Level, Rule
-from planner.rules.base import always
-from planner.rules.facts import source
-from planner.rules.problems import Problem, as_problems
 
 MAX_MESSAGES = 3  # per rule; the other findings are only named
 MAX_PLACES = 12  # names or ranges; the rest are only counted

@@ -9,8 +9,8 @@ from planner.cli.options import add_format_option
 from planner.cli.output import OK, print_json, print_lines
 from planner.engine import plan_json
 from planner.engine.core.labels import version_name
-from planner.rules import RULES, pack_version
-from planner.rules.catalogue import catalogue
+from planner.engine.rules import RULES, pack_version
+from planner.engine.rules.catalogue import catalogue
 
 
 def run_schema(options: argparse.Namespace) -> int:

@@ -12,7 +12,7 @@ from planner import __version__
 from planner.cli.json_lines import line_of, locate
 from planner.engine.core.faults import Fault
 from planner.engine.core.paths import names_in
-from planner.rules import RULES
+from planner.engine.rules import RULES
 
 SCHEMA = (
     "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"

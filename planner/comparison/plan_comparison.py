@@ -8,7 +8,7 @@ from planner.comparison.changed_values import changed_value
 from planner.comparison.changes import changes, new_names
 from planner.comparison.findings import FindingLine, FindingsComparison, compare_findings
 from planner.comparison.summary import changes_summary
-from planner.rules import Report
+from planner.engine.rules import Report
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

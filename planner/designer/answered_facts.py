@@ -15,9 +15,9 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.references import ref_of, reference_faults
 from planner.engine.core.structure import UNSET, field_annotations
 from planner.engine.core.value_changes import changes
+from planner.engine.rules import check
 from planner.engine.schema import Node
 from planner.engine.schema.field_info import field_infos
-from planner.rules import check
 
 INTENTIONS = ("title", "client", "notes", "requirements", "capacity")
 HOST_SETTINGS = ("host", "edition", "installation", "teams", "virtual_switches", "live_migration")

@@ -33,8 +33,8 @@ from planner.designer.wiring import (
 from planner.engine.analysis.network_layout.nics import slots
 from planner.engine.analysis.network_layout.requirements import MIN_NICS
 from planner.engine.core.plan import Plan
+from planner.engine.rules import Level, check
 from planner.engine.schema import Directory, Network, Nic, Node, Storage, Switch
-from planner.rules import Level, check
 
 IGNORED_RULES = ("lifecycle.", "processors.")  # No layout changes their findings.
 MAX_CACHED_LAYOUTS = 256

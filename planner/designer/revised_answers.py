@@ -16,7 +16,7 @@ from planner.engine.core.merge import Conflict
 from planner.engine.core.paths import find_part, path, replace_part
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults
-from planner.rules import Level, check
+from planner.engine.rules import Level, check
 
 NODE_BY_NODE = frozenset({"nodes", "servers", "node_rooms", "node_cards", "node_names"})
 

@@ -15,6 +15,8 @@ from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.labels import version_name
 from planner.engine.core.ownership import added_cards, with_ownership
 from planner.engine.core.plan import VERSIONS, Plan, at_least
+from planner.engine.rules import Finding, Level, Report
+from planner.engine.rules.checks.operations.transfer import is_running_pair
 from planner.recommendation.costs import is_datacenter_cheaper
 from planner.recommendation.goals import EXTENDED_SUPPORT
 from planner.recommendation.remedies.network import SWITCH_RULES
@@ -25,8 +27,6 @@ from planner.recommendation.remedies.switches import critical_stacks, is_running
 from planner.recommendation.remedies.windows_version import END_OF_SUPPORT_RULES
 from planner.recommendation.server_age import age_text, is_past_upgrading, old_servers
 from planner.recommendation.spare_memory import spare_upgrades
-from planner.rules import Finding, Level, Report
-from planner.rules.checks.operations.transfer import is_running_pair
 
 LATEST = version_name(VERSIONS[-1])
 RENEWAL_KEYS = frozenset({"replace-cluster", "replace-servers", "windows-version"})

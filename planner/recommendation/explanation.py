@@ -17,6 +17,9 @@ from planner.engine.analysis.capacity.memory import memory_after_failures
 from planner.engine.core.assumptions import has_assumed_growth
 from planner.engine.core.formatting import gib, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.rules import Finding
+from planner.engine.rules.causes import CARDS
+from planner.engine.rules.problems import Harm, Problem, as_problems, problems
 from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.premises import (
     SIZE_RULES,
@@ -28,9 +31,6 @@ from planner.recommendation.premises import (
 from planner.recommendation.purchase_notes import purchase_notes
 from planner.recommendation.remedies.space import MIRROR_RULES
 from planner.recommendation.trial import UPGRADES, Trial, fault_key
-from planner.rules import Finding
-from planner.rules.causes import CARDS
-from planner.rules.problems import Harm, Problem, as_problems, problems
 
 
 def explain_changes(

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.baseline import devices
 from planner.engine.core.plan import Plan
+from planner.engine.rules import Finding, Report
 from planner.recommendation.server_age import is_past_upgrading
 from planner.recommendation.urgency import needs_change
-from planner.rules import Finding, Report
 
 EXTENDED_SUPPORT = "lifecycle.in-extended-support"
 NO_RDMA = "backbone.no-rdma"

@@ -10,11 +10,11 @@ from planner.engine.core.open_cabling import (
     switch_questions,
 )
 from planner.engine.core.plan import Plan
+from planner.engine.rules import Level, Report
+from planner.engine.rules.causes import CARDS
+from planner.engine.rules.problems import Harm, Problem, problems
+from planner.engine.rules.report import FAULTS
 from planner.recommendation.urgency import needs_change
-from planner.rules import Level, Report
-from planner.rules.causes import CARDS
-from planner.rules.problems import Harm, Problem, problems
-from planner.rules.report import FAULTS
 
 OUT_OF_SPACE = "This cluster is running out of space"
 

@@ -11,6 +11,7 @@ from typing import NamedTuple
 from planner.designer.port_traffic import has_direct_nics
 from planner.engine.core.guessed_hardware import SERVER_SIZES, guessed_topics, owns_servers
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.rules import Finding
 from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.remedies.fast_network import renew_network
 from planner.recommendation.remedies.new_cluster import replace_cluster
@@ -23,7 +24,6 @@ from planner.recommendation.remedies.windows_version import END_OF_SUPPORT_RULES
 from planner.recommendation.server_age import is_past_upgrading, old_servers
 from planner.recommendation.solutions import Solution
 from planner.recommendation.trial import Trial
-from planner.rules import Finding
 
 
 class Renewal(NamedTuple):

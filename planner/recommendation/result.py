@@ -14,6 +14,8 @@ from planner.engine.core.faults import check_choice
 from planner.engine.core.health import describe_fault, remedy_for, serious_faults
 from planner.engine.core.pending_purchases import with_marks
 from planner.engine.core.plan import Plan
+from planner.engine.rules import Finding, Report
+from planner.engine.rules.problems import Problem, problems
 from planner.engine.schema import Observation
 from planner.offers.purchases import purchases
 from planner.recommendation.change import RecommendedChange, Step
@@ -22,8 +24,6 @@ from planner.recommendation.declining import DeclinedChange, describe_declined
 from planner.recommendation.goals import is_order
 from planner.recommendation.procedures import missing_procedures
 from planner.recommendation.trial import Trial, fault_key
-from planner.rules import Finding, Report
-from planner.rules.problems import Problem, problems
 
 FORMAT = "cluster-plan-changes/1"
 STOPPED_EARLY = "The search reached its limit, so more changes may be recommended after these."

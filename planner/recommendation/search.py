@@ -14,6 +14,9 @@ from planner.engine.core.pending_purchases import as_change
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults
 from planner.engine.core.renaming import respell_references
+from planner.engine.rules import Report, check
+from planner.engine.rules.stages import Stage
+from planner.engine.rules.team_policy import NO_POLICY, TeamPolicy
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.completion import (
     complete_change,
@@ -27,9 +30,6 @@ from planner.recommendation.result import Recommendation
 from planner.recommendation.solutions import Search
 from planner.recommendation.trial import KEYS_WITHOUT_PURCHASE, Trial
 from planner.recommendation.two_servers import with_two_server_alternative
-from planner.rules import Report, check
-from planner.rules.stages import Stage
-from planner.rules.team_policy import NO_POLICY, TeamPolicy
 
 # The limits count checks instead of seconds, so that a plan always gets the same advice.
 MAX_CHECKS = 60

@@ -5,13 +5,13 @@ from dataclasses import dataclass, field, replace
 from functools import cache, lru_cache
 
 from planner.engine.core.plan import Plan
+from planner.engine.rules import Finding, Level, Report
+from planner.engine.rules.problems import Problem
+from planner.engine.rules.report import FAULTS
 from planner.recommendation.remedies import all_remedies
 from planner.recommendation.result import Recommendation
 from planner.recommendation.search import first_trial, recommend_from
 from planner.recommendation.trial import FaultKey, fault_key
-from planner.rules import Finding, Level, Report
-from planner.rules.problems import Problem
-from planner.rules.report import FAULTS
 
 Faults = frozenset[FaultKey]
 

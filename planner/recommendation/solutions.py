@@ -10,11 +10,11 @@ from dataclasses import dataclass, field, replace
 from itertools import islice, tee
 
 from planner.change_plan import change_plan
+from planner.engine.rules import Finding, Level
 from planner.recommendation.change import Option, Remedy, Step
 from planner.recommendation.completion import is_safe_to_save
 from planner.recommendation.costs import cost
 from planner.recommendation.trial import Trial, fault_key
-from planner.rules import Finding, Level
 
 MAX_OPTIONS = 9  # for one remedy
 ROUNDS = 2

@@ -7,7 +7,7 @@ from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.ownership import added_memory_gib
 from planner.engine.core.plan import Plan
-from planner.rules import check
+from planner.engine.rules import check
 
 
 def spare_upgrades(plan: Plan) -> list[str]:

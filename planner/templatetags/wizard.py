@@ -8,9 +8,9 @@ from planner.change_plan.kept_hosts.work import EnableCompatibility
 from planner.engine.core.formatting import and_list, hours, join_names
 from planner.engine.core.plan import Plan
 from planner.engine.core.public_holidays import region_name
+from planner.engine.rules import Finding
 from planner.engine.schema import OwnWork
 from planner.models import Action, Plan as PlanRow
-from planner.rules import Finding
 from planner.services.permissions import allowed_actions
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.wizard.steps import Step, steps_for

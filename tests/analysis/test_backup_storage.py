@@ -6,8 +6,8 @@ import pytest
 
 from planner.engine.analysis.backup_storage import backup_tb, repository_size
 from planner.engine.core.baseline import start_change
+from planner.engine.rules import check
 from planner.engine.schema import VmSource
-from planner.rules import check
 from tests.support.requests import request_for, with_backup
 from tests.support.running import running_cluster
 

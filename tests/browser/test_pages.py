@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 
 from planner.engine import plan_json
 from planner.engine.core.plan import Plan
-from planner.rules import check
+from planner.engine.rules import check
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from planner.services.teams import teams

@@ -5,8 +5,8 @@ from time import process_time
 import pytest
 from playwright.sync_api import expect
 
+from planner.engine.rules import check
 from planner.models import ListPrice, Offer, Plan as PlanRow
-from planner.rules import check
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import find_message, sign_in, violations
 from tests.sizing.worked_examples import LARGE, LARGE_OFF, sizes_of

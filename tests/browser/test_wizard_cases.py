@@ -5,8 +5,8 @@ from itertools import chain
 import pytest
 from playwright.sync_api import expect
 
+from planner.engine.rules import Level, check
 from planner.models import Plan as PlanRow
-from planner.rules import Level, check
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import sign_in
 from tests.browser.walk import change_rows, choose, go_to_step

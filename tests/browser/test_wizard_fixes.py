@@ -8,8 +8,8 @@ import pytest
 from playwright.sync_api import expect
 
 from planner.designer.quick_start import quick_start
+from planner.engine.rules import RULES, check
 from planner.models import Plan as PlanRow
-from planner.rules import RULES, check
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import barriers, sign_in

@@ -14,7 +14,7 @@ from planner.documents.chapters.operation import duties
 from planner.documents.content.steps import Commands
 from planner.documents.html import document_html
 from planner.engine.core.grouping import by_key
-from planner.rules import check
+from planner.engine.rules import check
 from tests.build.kits import KITS
 from tests.build.planned import planned
 from tests.build.simulated_cluster import DOMAIN_CONTROLLER, ONLY_TARGET

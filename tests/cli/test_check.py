@@ -11,9 +11,9 @@ from planner.cli.findings_text import finding_lines, read_finding
 from planner.documents.chapters.cover import cover
 from planner.documents.content.document_info import DocumentInfo
 from planner.engine import plan_json
+from planner.engine.rules import check
+from planner.engine.rules.problems import problems
 from planner.engine.schema import AcceptedFinding
-from planner.rules import check
-from planner.rules.problems import problems
 from tests.support.builders import EXAMPLES, example
 from tests.support.client_designs import client_design
 

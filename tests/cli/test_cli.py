@@ -9,7 +9,7 @@ import pytest
 
 from planner import cli, models
 from planner.engine import plan_json
-from planner.rules import RULES
+from planner.engine.rules import RULES
 from planner.validation.draft_plan import MISSING
 from tests.support.builders import EXAMPLES, example
 

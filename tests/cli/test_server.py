@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from planner import cli
+from planner.engine.rules import check
 from planner.models import ApiToken, Plan as PlanRow
-from planner.rules import check
 from planner.services import jobs
 from planner.services.api_tokens import create_token
 from planner.services.documents import exports

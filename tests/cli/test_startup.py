@@ -23,13 +23,17 @@ def imported_by(*arguments):
 
 @pytest.mark.parametrize("option", ["--version", "--help"])
 def test_global_option_imports_no_command(option):
-    assert not imported_by(option) & {"planner.engine.schema", "planner.rules", "planner.cli.check"}
+    assert not imported_by(option) & {
+        "planner.engine.schema",
+        "planner.engine.rules",
+        "planner.cli.check",
+    }
 
 
 def test_check_imports_only_the_rules():
     modules = imported_by("check", EXAMPLES / "article-fc.json")
 
-    assert "planner.rules" in modules
+    assert "planner.engine.rules" in modules
     assert not modules & {"django", "planner.designer", "planner.change_plan", "planner.offers"}
 
 

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.rules import check
+from planner.engine.rules.checks.storage.fabrics import wrong_kind_of_switch
 from planner.engine.schema import ArrayPort
-from planner.rules import check
-from planner.rules.checks.storage.fabrics import wrong_kind_of_switch
 from tests.designs import DESIGNS
 from tests.support.builders import a_network, a_plan, a_switch, an_array, storage
 

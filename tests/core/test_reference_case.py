@@ -7,8 +7,7 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner import rules
-from planner.engine import plan_json
+from planner.engine import plan_json, rules
 from planner.engine.core.references import WORDS, Targets
 from planner.engine.core.renaming import rename_all_references, respell_references
 from planner.services.plans.saving import create_plan, save_plan

@@ -18,8 +18,8 @@ from planner.engine.core.assumptions import assumed_places, confirm, confirm_edi
 from planner.engine.core.references import reference_faults
 from planner.engine.core.renaming import rename_own_nics, rename_references
 from planner.engine.core.vms import volumes_of
+from planner.engine.rules import Level, check
 from planner.engine.schema import Certification
-from planner.rules import Level, check
 from tests.sizing import answer_sets
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import example

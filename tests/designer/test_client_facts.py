@@ -18,8 +18,8 @@ from planner.engine.core.faults import ArgumentError
 from planner.engine.core.guessed_hardware import guessed_volumes
 from planner.engine.core.vms import disks_by_volume, volumes_of
 from planner.engine.plan_json import dumps, loads
+from planner.engine.rules import check
 from planner.recommendation import recommend
-from planner.rules import check
 from tests.support.purchases import answered
 from tests.support.running import running_cluster
 

@@ -15,7 +15,7 @@ from planner.designer.stages.vms import vm_row
 from planner.engine.core.plan import Plan
 from planner.engine.core.renaming import without_broken_references
 from planner.engine.core.value_changes import changes
-from planner.rules import check
+from planner.engine.rules import check
 from tests.support.builders import example
 
 TWO_TEAMS = {"NIC1, NIC2": "management, VMs", "NIC3, NIC4": "heartbeat, live migration"}

@@ -12,9 +12,9 @@ from planner.designer.stages.vms import vm_row
 from planner.designer.topics import assumed_topics
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.plan import VERSIONS
+from planner.engine.rules import check
+from planner.engine.rules.team_policy import NO_POLICY, TeamPolicy
 from planner.engine.schema import Vm, VmDisk, VmNic
-from planner.rules import check
-from planner.rules.team_policy import NO_POLICY, TeamPolicy
 
 MANY_VMS = (vm_row(count=300, vcpus=4, memory_gib=16, disk_gib=100),)
 IMPORTED = (

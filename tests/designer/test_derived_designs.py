@@ -10,8 +10,8 @@ from planner.designer.quick_start import quick_start
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.core.assumptions import assumed_places, confirm_edited
 from planner.engine.core.vms import volumes_of
+from planner.engine.rules import Level, check
 from planner.engine.schema import Vm, VmDisk
-from planner.rules import Level, check
 from planner.sizing.licenses import licenses_by_placement
 from planner.sizing.node_count import Workload
 from planner.sizing.prices import LICENSE_PRICES

@@ -13,7 +13,7 @@ from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import derive_with_warnings, quick_start
 from planner.engine.core.known_hardware.processors import find_processor
 from planner.engine.core.quantities import GIB_PER_TB
-from planner.rules import check
+from planner.engine.rules import check
 
 SERVERS = """DL380 Gen11, HPE ProLiant DL360 Gen10 Plus, HPE DL385 Gen10 Plus v2, HP DL380p G8,
 HPE DL380 Gen10 8SFF, HPE Synergy 480 Gen10, Dell PowerEdge R740xd2, Dell R760xs, Dell AX-750,

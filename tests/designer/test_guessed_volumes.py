@@ -10,8 +10,8 @@ from planner.designer.questions.volumes import volume_rows
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part
 from planner.engine.core.vms import disks_by_volume
+from planner.engine.rules import Level, check
 from planner.recommendation import recommend
-from planner.rules import Level, check
 from planner.web.wizard.storage import StorageForm
 from tests.designer.test_client_facts import volumes
 from tests.support.purchases import answered

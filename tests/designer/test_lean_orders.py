@@ -14,7 +14,7 @@ from planner.documents.build_plan import build_plan
 from planner.documents.chapters.cover import cover
 from planner.engine.analysis.capacity.storage_need import needed_array_gib
 from planner.engine.core.paths import with_value
-from planner.rules import check
+from planner.engine.rules import check
 from tests.documents.corpus import INFO, texts_of
 from tests.support.lean_jobs import (
     DIRECT_GIGABIT,

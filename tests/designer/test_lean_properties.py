@@ -3,8 +3,8 @@
 import pytest
 
 from planner.engine.analysis.placement import place_after_failure
-from planner.rules import check
-from planner.rules.report import GRAVE
+from planner.engine.rules import check
+from planner.engine.rules.report import GRAVE
 from tests.support.clusters import seeded
 from tests.support.lean_jobs import designed
 

@@ -10,8 +10,8 @@ from planner.designer.port_traffic import ports_of
 from planner.designer.questions.cards import Card
 from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import map_parts
-from planner.rules import Level, check
-from planner.rules.report import FAULTS
+from planner.engine.rules import Level, check
+from planner.engine.rules.report import FAULTS
 from tests.recommendation.designs import faults
 from tests.support.clusters import CARDS, for_any_cluster, seeded
 

@@ -10,7 +10,7 @@ from planner.engine.analysis.new_cluster import clashes
 from planner.engine.core.baseline import start_change
 from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.paths import replace_at, with_value
-from planner.rules import check
+from planner.engine.rules import check
 from tests.designer.test_planned_changes import answer, assert_fits_beside_today, in_grid
 from tests.support.running import running_cluster
 

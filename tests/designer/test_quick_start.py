@@ -14,8 +14,8 @@ from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.paths import path
 from planner.engine.core.value_changes import changes
 from planner.engine.core.vms import volumes_of
+from planner.engine.rules import check
 from planner.engine.schema import Vm, VmNic
-from planner.rules import check
 from tests.sizing.answer_sets import SETS, THREE_NODES, answers_of
 
 # The fields of a derived plan that come from answers and are therefore not assumptions.

@@ -14,8 +14,8 @@ from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.paths import replace_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.value_changes import changes
+from planner.engine.rules import Level, check
 from planner.engine.schema import Vm, VmDisk, VmNic
-from planner.rules import Level, check
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES
 

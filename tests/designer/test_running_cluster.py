@@ -10,7 +10,7 @@ from planner.designer.topics import assumed_topics
 from planner.engine.core.baseline import devices, start_change
 from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.paths import values_at
-from planner.rules import Level, check
+from planner.engine.rules import Level, check
 from tests.support.running import running_cluster
 
 RUNNING = "existing_cluster"

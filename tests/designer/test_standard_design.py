@@ -15,9 +15,9 @@ from planner.engine.core.paths import parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.standby import standby_ports
 from planner.engine.core.value_changes import changes
+from planner.engine.rules import check
 from planner.engine.schema import Client
 from planner.engine.schema.field_info import fields_with
-from planner.rules import check
 from tests.support.builders import EXAMPLES
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.generated import count_cases

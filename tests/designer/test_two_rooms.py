@@ -14,8 +14,8 @@ from planner.designer.quick_start import quick_start
 from planner.engine.analysis.failures import simulate_failure
 from planner.engine.analysis.failures.components import Component
 from planner.engine.core.paths import with_value
-from planner.rules import check
-from planner.rules.report import FAULTS
+from planner.engine.rules import check
+from planner.engine.rules.report import FAULTS
 from tests.support.usual_changes import available_changes
 
 STORAGE = {"iSCSI": "iscsi", "FC": "fibre_channel", "S2D": "storage_spaces_direct"}

@@ -12,7 +12,7 @@ from planner.engine import plan_json
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.paths import replace_at
 from planner.engine.core.renaming import rename_own_nics
-from planner.rules import Level, check
+from planner.engine.rules import Level, check
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.running import running_cluster
 

@@ -10,7 +10,7 @@ from planner.designer.quick_start import quick_start
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.prerequisites import team_sheets
 from planner.documents.content.blocks import Figure
-from planner.rules import check
+from planner.engine.rules import check
 from tests.designs import DESIGNS
 from tests.designs.answered import answered
 from tests.documents.conftest import INFO, example

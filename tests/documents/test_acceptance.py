@@ -7,8 +7,8 @@ import pytest
 
 from planner.documents.acceptance.numbered import CITABLE_FACTS, numbered_tests
 from planner.documents.chapters.acceptance import acceptance_tests
+from planner.engine.rules.facts import facts
 from planner.engine.schema import Directory
-from planner.rules.facts import facts
 from tests.documents.build_steps.plans import by_key as steps_by_key, printed
 from tests.documents.conftest import INFO
 from tests.documents.corpus import FIRST, for_every_plan, plan_named, texts_of

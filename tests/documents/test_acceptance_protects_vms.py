@@ -9,8 +9,8 @@ from planner.documents.acceptance.numbered import numbered_tests
 from planner.documents.acceptance.test_cases import choose_failover_tests
 from planner.documents.build_steps.hosts import QUORUM_BUG
 from planner.documents.chapters.acceptance import acceptance_tests
+from planner.engine.rules import check
 from planner.engine.schema import VmNic
-from planner.rules import check
 from tests.documents.build_steps.plans import by_key, listed, of_version
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named, texts_of

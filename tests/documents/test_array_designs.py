@@ -10,14 +10,14 @@ from planner.documents.chapters.storage import array_table
 from planner.engine.analysis.connections.cabled_ports import cabled_ports
 from planner.engine.analysis.connections.racks import racks
 from planner.engine.core.hosted_arrays import host_of, is_hosted, mirror_networks
+from planner.engine.rules.base import Unknown
+from planner.engine.rules.checks.network.addresses import duplicate_address
+from planner.engine.rules.checks.quorum.sites import replica_too_far_away
+from planner.engine.rules.checks.storage.array_ports import too_many_cables
+from planner.engine.rules.checks.storage.paths import single_path
+from planner.engine.rules.checks.storage.reach import array_missing_on_a_network
+from planner.engine.rules.checks.storage.replication import no_copy_in_another_site
 from planner.engine.schema import ArrayPort
-from planner.rules.base import Unknown
-from planner.rules.checks.network.addresses import duplicate_address
-from planner.rules.checks.quorum.sites import replica_too_far_away
-from planner.rules.checks.storage.array_ports import too_many_cables
-from planner.rules.checks.storage.paths import single_path
-from planner.rules.checks.storage.reach import array_missing_on_a_network
-from planner.rules.checks.storage.replication import no_copy_in_another_site
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -10,8 +10,8 @@ from planner.documents.build_plan import annex, build_plan
 from planner.documents.chapters.assumptions import assumed_values
 from planner.documents.html import document_html
 from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.rules import check
 from planner.engine.schema import Assumption
-from planner.rules import check
 from tests.documents.conftest import INFO, ISSUED, example
 from tests.documents.corpus import plan_named
 from tests.sizing.answer_sets import THREE_NODES

@@ -23,8 +23,8 @@ from planner.documents.content.lean import lean
 from planner.documents.html import document_html
 from planner.documents.optional_chapters import CHAPTERS
 from planner.documents.prerequisites import prerequisites
+from planner.engine.rules import check
 from planner.engine.schema import Operations, Requirement
-from planner.rules import check
 from tests.documents.conftest import DESIGNS, INFO, ISSUED, RARELY_PRINTED, example, html_of
 from tests.documents.corpus import document_named
 from tests.documents.proposal.reading import Html

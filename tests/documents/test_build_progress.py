@@ -21,7 +21,7 @@ from planner.documents.chapters.build_steps import stages
 from planner.documents.content.document_info import Attempt, DocumentInfo
 from planner.documents.content.steps import StepBlock
 from planner.documents.word.writer import write_word
-from planner.rules import check
+from planner.engine.rules import check
 from tests.documents.conftest import INFO, example
 from tests.documents.proposal.reading import no_pictures, word_text
 

@@ -29,7 +29,7 @@ from planner.documents.word.writer import write_word
 from planner.documents.work import work_stages
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
-from planner.rules import check
+from planner.engine.rules import check
 from tests.documents.change_steps.changes import CHANGES, change, sound
 from tests.documents.conftest import INFO, ISSUED
 from tests.documents.corpus import texts_of

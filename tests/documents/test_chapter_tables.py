@@ -7,8 +7,8 @@ from planner.documents.chapters.memory import memory as memory_of
 from planner.documents.content.blocks import make_cell
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_engine
+from planner.engine.rules import check
 from planner.engine.schema import AcceptedFinding
-from planner.rules import check
 from tests.documents.conftest import example
 from tests.support.builders import a_node, a_plan, a_vm, a_volume, storage as with_storage
 

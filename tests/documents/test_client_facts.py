@@ -15,9 +15,9 @@ from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.vms import AVERAGE_VM_NAMES
+from planner.engine.rules import RULES
 from planner.engine.schema import Observation
 from planner.recommendation import recommend
-from planner.rules import RULES
 from tests.recommendation.designs import client_cluster, keys
 
 FULL = {"CSV01": "8 TB, 8% free"}

@@ -14,8 +14,8 @@ from planner.documents.content.blocks import Figure
 from planner.documents.html import document_html
 from planner.documents.pdf.typesetter import Typesetter
 from planner.documents.word.writer import write_word
+from planner.engine.rules import check
 from planner.engine.schema import Client
-from planner.rules import check
 from planner.web.findings.findings import verdict_sentence
 from tests.documents.conftest import INFO, ISSUED, example
 from tests.documents.proposal.reading import no_pictures

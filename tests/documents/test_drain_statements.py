@@ -11,7 +11,7 @@ from planner.documents.chapters.node_drain import drain_answer, drain_one_by_one
 from planner.documents.proposal.facts import Facts
 from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.core.paths import replace_at
-from planner.rules import check
+from planner.engine.rules import check
 from tests.analysis.placement.test_drain_processors import AMD, INTEL, NEW_XEON, OLD_XEON, cluster
 from tests.documents.test_opening_chapters import summary_of
 

@@ -12,9 +12,9 @@ from planner.documents.chapters import (
 from planner.documents.chapters.procedures import procedures
 from planner.documents.content.steps import prose
 from planner.engine.core.plan import VERSIONS
+from planner.engine.rules import check
+from planner.engine.rules.facts import facts
 from planner.engine.schema import Directory, Quorum, Witness
-from planner.rules import check
-from planner.rules.facts import facts
 from tests.documents.conftest import INFO, example
 from tests.support.builders import a_plan, a_volume, storage
 

@@ -3,7 +3,7 @@
 import pytest
 
 from planner.documents.chapters.annex import forecast_blocks
-from planner.rules import check
+from planner.engine.rules import check
 from planner.validation.forecast import forecast
 from tests.support.builders import example
 

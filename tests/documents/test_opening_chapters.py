@@ -21,8 +21,8 @@ from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.analysis.failures import Component, failure_matrix, simulate_failure
 from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.analysis.placement.tolerance import placement_tolerance
+from planner.engine.rules import check
 from planner.engine.schema import Certification, Quorum, Witness
-from planner.rules import check
 from tests.documents.conftest import INFO, html_of
 from tests.documents.corpus import for_every_plan, plan_named, texts_of
 

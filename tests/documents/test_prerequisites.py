@@ -8,6 +8,7 @@ from planner.documents.chapters.prerequisites import firewall_table
 from planner.documents.prerequisites import Owner, prerequisites
 from planner.documents.prerequisites.facilities import rack_rows
 from planner.engine.core.paths import with_value
+from planner.engine.rules.facts import facts
 from planner.engine.schema import (
     Cluster,
     ClusterAddress,
@@ -18,7 +19,6 @@ from planner.engine.schema import (
     Vm,
     Witness,
 )
-from planner.rules.facts import facts
 from tests.designs import DESIGNS
 from tests.documents.conftest import example
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of

@@ -11,7 +11,7 @@ from planner.documents.content.blocks import Table
 from planner.documents.open_questions import open_questions
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.core.project_dates import Milestone
-from planner.rules import check
+from planner.engine.rules import check
 from planner.vmware.task_calendar import task_calendar
 from tests.documents.proposal.test_promises import INFO, text_of
 from tests.support.printed_jobs import FC, ISCSI, changed, migration, new_cluster, replacement

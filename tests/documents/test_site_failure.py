@@ -12,7 +12,7 @@ from planner.documents.content.blocks import Figure
 from planner.documents.proposal.english.failure_table import resilience
 from planner.documents.proposal.facts import Facts
 from planner.engine.analysis.preferred_site import preferred_site
-from planner.rules import check
+from planner.engine.rules import check
 from tests.designs import DESIGNS
 from tests.support.builders import example, storage
 from tests.support.guessed_jobs import proposal_of

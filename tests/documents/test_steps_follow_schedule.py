@@ -17,7 +17,7 @@ from planner.documents.content.blocks import Table
 from planner.documents.html import document_html
 from planner.documents.prerequisites import prerequisites
 from planner.engine.core.paths import with_value
-from planner.rules import check
+from planner.engine.rules import check
 from planner.vmware.task_calendar import task_calendar
 from tests.change_plan.migrations import migration, vm, with_work
 from tests.change_plan.test_even_waves import (

@@ -8,7 +8,7 @@ from planner.designer.answering import derive
 from planner.designer.questions.answers import default_answers
 from planner.documents.build_plan import build_plan
 from planner.documents.content.document_info import DocumentInfo
-from planner.rules import check
+from planner.engine.rules import check
 from tests.documents.corpus import texts_of
 
 

@@ -5,7 +5,7 @@ import pytest
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.chapters.build_steps import stages
 from planner.documents.content.blocks import Callout
-from planner.rules import check
+from planner.engine.rules import check
 from tests.documents.conftest import INFO
 from tests.documents.corpus import document_named, plan_named, texts_of
 

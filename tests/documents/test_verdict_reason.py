@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.chapters.overview import overview
+from planner.engine.rules import Level, check
 from planner.engine.schema import Certification
-from planner.rules import Level, check
 from tests.documents.conftest import INFO, example
 
 REFUSED = Certification(status="not_certified")

@@ -9,15 +9,15 @@ from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import quick_start
 from planner.engine.core.host_ports import physical_port
 from planner.engine.core.ownership import is_owned, with_ownership
+from planner.engine.rules import check
+from planner.engine.rules.problems import problems
+from planner.engine.rules.report import FAULTS
 from planner.offers.adapter_materials import UNUSED
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.pieces import pieces
 from planner.recommendation.completion import design_request
 from planner.recommendation.single_fix import FixSearch
 from planner.recommendation.trial import fault_key
-from planner.rules import check
-from planner.rules.problems import problems
-from planner.rules.report import FAULTS
 from planner.web.wizard.hardware_changes import describe_hardware, describe_licenses
 from tests.support.clusters import any_answers, any_cluster, for_any_cluster, seeded
 from tests.support.order_fit import misfits, unused_cards

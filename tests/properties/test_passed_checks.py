@@ -5,8 +5,8 @@ from itertools import combinations
 from planner.designer.quick_start import quick_start
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.failures.effects import Symptom
-from planner.rules import check
-from planner.rules.report import FAULTS
+from planner.engine.rules import check
+from planner.engine.rules.report import FAULTS
 from planner.web.wizard.finding_steps import step_of
 from planner.web.wizard.steps import STEPS
 from tests.support.clusters import any_cluster, for_any_cluster

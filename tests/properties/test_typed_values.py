@@ -12,7 +12,7 @@ from planner.designer.quick_start import quick_start
 from planner.engine import plan_json
 from planner.engine.core.accepted_findings import subject_state
 from planner.engine.core.value_changes import changes
-from planner.rules import check
+from planner.engine.rules import check
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 
 TYPED_PER_CLUSTER = 4

@@ -4,8 +4,8 @@ import json
 from pathlib import Path
 
 from planner.designer.quick_start import quick_start
+from planner.engine.rules import check
 from planner.recommendation.goals import Goals
-from planner.rules import check
 
 USUAL_GOALS = Goals()
 DRAWN = Path(__file__).parents[1] / "designer" / "designs" / "1-unlike-servers.json"

@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from planner.rules import RULES, Level, check
+from planner.engine.rules import RULES, Level, check
 from tests.support.builders import EXAMPLES, example
 
 MODULES = {

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.rules import RULES, check
+from planner.engine.rules import RULES, check
 from tests.support.builders import example
 
 FEW = 60

@@ -9,17 +9,16 @@ from pathlib import Path
 
 import pytest
 
-from planner import rules
-from planner.engine import plan_json
+from planner.engine import plan_json, rules
 from planner.engine.core.accepted_findings import move_accepted, subject_state
 from planner.engine.core.plan import VERSIONS
 from planner.engine.core.subject_labels import field_at, subject_label
+from planner.engine.rules import RULES, Level, check, pack_version
+from planner.engine.rules.base import Problem, Rule
+from planner.engine.rules.facts import facts
+from planner.engine.rules.pack import PACK_FOLDERS, _digest
 from planner.engine.schema import AcceptedFinding
 from planner.paths import source_files
-from planner.rules import RULES, Level, check, pack_version
-from planner.rules.base import Problem, Rule
-from planner.rules.facts import facts
-from planner.rules.pack import PACK_FOLDERS, _digest
 from planner.validation.forecast import TESTS
 from tests.support.builders import EXAMPLES, a_plan, example
 from tests.support.commands import ROOT
@@ -240,7 +239,7 @@ def test_rule_pack_version_consists_of_date_and_hash():
 
 def test_rules_import_only_modules_from_rule_pack_folders():
     code = (
-        "import sys, planner.rules; "
+        "import sys, planner.engine.rules; "
         "print(*(m.__file__ for name, m in sys.modules.items() if name.startswith('planner.')))"
     )
     loaded = subprocess.run(

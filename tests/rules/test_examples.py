@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.engine import plan_json
-from planner.rules import RULES, Problem, Unknown, check
-from planner.rules.base import always
+from planner.engine.rules import RULES, Problem, Unknown, check
+from planner.engine.rules.base import always
 from planner.web.rules.example_edits import apply_edits
 from planner.web.rules.examples import (
     DESIGNS,

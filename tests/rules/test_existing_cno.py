@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.core.paths import with_value
-from planner.rules import check
+from planner.engine.rules import check
 from tests.support.builders import example
 
 

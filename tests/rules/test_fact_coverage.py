@@ -1,5 +1,5 @@
 from planner.cli.fact_coverage import as_markdown, coverage, reasons
-from planner.rules.facts import facts
+from planner.engine.rules.facts import facts
 from tests.project.test_repository import ROOT
 
 

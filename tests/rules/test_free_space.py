@@ -14,8 +14,8 @@ from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.paths import with_value
 from planner.engine.core.renaming import without_broken_references
 from planner.engine.core.vms import disks_by_volume
+from planner.engine.rules import check
 from planner.recommendation import recommend
-from planner.rules import check
 from tests.support.edits import edited
 from tests.support.purchases import answered
 from tests.support.running import running_cluster

@@ -14,8 +14,8 @@ from hypothesis import strategies as st
 from planner.engine.core.paths import path
 from planner.engine.core.references import ref_of
 from planner.engine.core.structure import field_annotations
+from planner.engine.rules import check
 from planner.engine.schema import Network
-from planner.rules import check
 from tests.designs import DESIGNS
 from tests.support.any_plan import SOUND, for_any, handy
 from tests.support.edits import edited

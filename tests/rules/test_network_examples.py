@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.rules import RULES, Level, Unknown
+from planner.engine.rules import RULES, Level, Unknown
 from tests.support.builders import EXAMPLES, example
 
 MODULES = {

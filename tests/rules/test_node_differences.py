@@ -1,5 +1,5 @@
-from planner.rules import Problem, Unknown
-from planner.rules.node_differences import compare_nodes, compare_overrides, values_text
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.node_differences import compare_nodes, compare_overrides, values_text
 from tests.support.builders import a_node, a_plan
 
 

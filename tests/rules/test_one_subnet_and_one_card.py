@@ -6,7 +6,7 @@ import pytest
 
 from planner.designer.design import design
 from planner.engine.core.paths import with_value
-from planner.rules import check
+from planner.engine.rules import check
 from planner.vmware.split_hardware import with_hardware_still_kept
 from tests.documents.test_named_array import answered
 from tests.support.builders import a_plan

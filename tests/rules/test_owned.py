@@ -9,7 +9,7 @@ import pytest
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
 from planner.engine.core.assumptions import assumed_places, confirm
-from planner.rules import check
+from planner.engine.rules import check
 from tests.support.owned import ARRAYS, EVERYTHING, SERVERS, SWITCHES, owning
 
 OF_SERVERS = {"processor/cores_per_socket", "memory_gib", "nics", "switches"}

@@ -6,10 +6,10 @@ import pytest
 
 from planner.designer.quick_start import quick_start
 from planner.diagrams.cluster.model import CLIENT_NETWORK
+from planner.engine.rules import RULES, Level, TeamPolicy, check
+from planner.engine.rules.causes import CAUSES
+from planner.engine.rules.problems import HARMS, Harm, problems
 from planner.engine.schema import AcceptedFinding
-from planner.rules import RULES, Level, TeamPolicy, check
-from planner.rules.causes import CAUSES
-from planner.rules.problems import HARMS, Harm, problems
 from tests.support.builders import example
 from tests.support.client_designs import client_design
 

@@ -15,7 +15,7 @@ from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import ref_of, reference_faults
 from planner.engine.core.structure import field_annotations, part_of
-from planner.rules import check
+from planner.engine.rules import check
 from tests.support.any_plan import BENT, SOUND, for_any
 
 TURNED = str.maketrans(

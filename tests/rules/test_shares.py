@@ -1,6 +1,6 @@
 import pytest
 
-from planner.rules.queries.storage import share_server
+from planner.engine.rules.queries.storage import share_server
 
 
 @pytest.mark.parametrize(

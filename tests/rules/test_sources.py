@@ -4,8 +4,8 @@ import re
 from typing import get_args
 
 from planner.documents.chapters.findings import ORIGINS
-from planner.rules import RULES, Level
-from planner.rules.facts import Origin, facts
+from planner.engine.rules import RULES, Level
+from planner.engine.rules.facts import Origin, facts
 from planner.web.rules.catalogue import ORIGIN_CHOICES, ORIGIN_WORDS
 from tests.project.test_repository import ROOT
 

@@ -4,8 +4,8 @@ import pytest
 
 from planner import cli
 from planner.engine import plan_json
-from planner.rules import check
-from planner.rules.stages import STAGES, stage_of
+from planner.engine.rules import check
+from planner.engine.rules.stages import STAGES, stage_of
 from tests.support.builders import EXAMPLES
 
 HALF_DONE = EXAMPLES / "half-done-2019.json"

@@ -1,6 +1,6 @@
 from dataclasses import replace
 
-from planner.rules import Level, TeamPolicy, check
+from planner.engine.rules import Level, TeamPolicy, check
 from tests.support.builders import example
 
 ADVICE, RISK = "host.balanced-power-plan", "hardware.single-power-feed"

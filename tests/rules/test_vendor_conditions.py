@@ -3,7 +3,7 @@ from datetime import date
 
 import pytest
 
-from planner.rules.vendor_conditions import FILE, condition_for, vendor_conditions
+from planner.engine.rules.vendor_conditions import FILE, condition_for, vendor_conditions
 
 KINDS = list(json.loads(FILE.read_text("utf-8")))
 

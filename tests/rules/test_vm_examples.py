@@ -5,7 +5,7 @@ Valid plans get no findings, and the broken plan gets exactly the expected ones.
 
 import pytest
 
-from planner.rules import check
+from planner.engine.rules import check
 from tests.support.builders import example
 
 MODULES = {

@@ -4,7 +4,7 @@ import pytest
 
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.labels import FIELDS, choices
-from planner.rules import RULES
+from planner.engine.rules import RULES
 
 
 @pytest.mark.parametrize(

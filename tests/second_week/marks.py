@@ -2,7 +2,7 @@
 
 from planner.documents.build_progress import acceptance_progress
 from planner.documents.open_questions import due_questions
-from planner.rules import Level
+from planner.engine.rules import Level
 from tests.second_week.stage_actions import OPEN_BOXES, lasting_key
 from tests.support.projects import reloaded
 from tests.support.stages import marks

@@ -6,8 +6,8 @@ import pytest
 
 from planner.documents.chapters.cover import cover, facts
 from planner.documents.content.document_info import DocumentInfo
+from planner.engine.rules import check
 from planner.engine.schema import Client
-from planner.rules import check
 from planner.services.documents.metadata import document_info, main_author
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.undo import undo_save

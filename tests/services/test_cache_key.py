@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from planner.documents.html import STEPS_STYLE, STYLE
+from planner.engine.rules.pack import PACK_FOLDERS
 from planner.paths import source_files
-from planner.rules.pack import PACK_FOLDERS
 from planner.services.documents import cache_key
 from planner.services.documents.cache_key import (
     PRINTED_FROM,

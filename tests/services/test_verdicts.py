@@ -9,9 +9,9 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner import rules
+from planner.engine import rules
+from planner.engine.rules import check, pack_version
 from planner.models import Plan as PlanRow, Release, SectionDocument
-from planner.rules import check, pack_version
 from planner.services.plans import stored_plan, verdicts
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan, withdraw_release

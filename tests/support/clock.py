@@ -9,7 +9,7 @@ import os
 
 import time_machine
 
-from planner.rules.base import PACK_DATE
+from planner.engine.rules.base import PACK_DATE
 
 TODAY = datetime.date.fromisoformat(os.environ.get("TEST_DATE") or PACK_DATE)
 

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.rules import check
-from planner.rules.report import FAULTS
+from planner.engine.rules import check
+from planner.engine.rules.report import FAULTS
 from tests.support.builders import example
 from tests.support.cluster_reports import GIB, guid, report_of
 

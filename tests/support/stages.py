@@ -7,8 +7,8 @@ from django.urls import reverse
 
 from planner.designer.quick_start import quick_start
 from planner.documents.build_progress import acceptance_progress
+from planner.engine.rules import check
 from planner.models import Plan as PlanRow
-from planner.rules import check
 from planner.services.build_records import mark_tasks_complete
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan

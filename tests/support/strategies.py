@@ -21,9 +21,9 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.references import ref_of
 from planner.engine.core.renaming import canonical
 from planner.engine.core.structure import KEYS, field_annotations
+from planner.engine.rules import RULES, Level
+from planner.engine.rules.team_policy import TeamPolicy
 from planner.engine.schema.fields import Amount, FreeText, Normalized, Ref, WholeNumber
-from planner.rules import RULES, Level
-from planner.rules.team_policy import TeamPolicy
 
 LARGEST = 2**53
 # Names that collide, differ only in case, casefold oddly, or contain path and pattern characters.

@@ -2,7 +2,7 @@ import json
 from pathlib import Path
 
 from planner.engine.core.plan import VERSIONS
-from planner.rules import RULES
+from planner.engine.rules import RULES
 from planner.validation.forecast import CATEGORIES, TESTS, find_test
 from planner.validation.forecast.tests import ELLIPSIS
 

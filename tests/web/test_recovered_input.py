@@ -10,7 +10,7 @@ from django.utils.html import escape
 
 from planner import models
 from planner.engine import plan_json
-from planner.rules import check
+from planner.engine.rules import check
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.support.builders import EXAMPLES, a_plan, a_switch, a_vm, example

@@ -36,8 +36,8 @@ from planner.engine.core.labels import version_name
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import site_noun
 from planner.engine.core.vms import disks_by_volume, total_load
+from planner.engine.rules.fixes.edits import faulty_subjects
 from planner.engine.schema import StorageArray
-from planner.rules.fixes.edits import faulty_subjects
 from planner.sizing.pool import NESTED
 
 

@@ -27,8 +27,8 @@ from planner.engine.core.name_series import next_name
 from planner.engine.core.ownership import existing_server
 from planner.engine.core.paths import Names, map_parts, path, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.rules.checks.network.bandwidth import FAST_GBPS
 from planner.engine.schema import Nic, Node
-from planner.rules.checks.network.bandwidth import FAST_GBPS
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -14,8 +14,8 @@ from planner.engine.analysis.lbfo import refused_teams
 from planner.engine.core.baseline import existing_device
 from planner.engine.core.paths import Names, map_parts, names_in, part_at, with_value
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.rules.checks.nodes.platform import CLUSTER_EDITIONS
 from planner.engine.schema.fields import Version
-from planner.rules.checks.nodes.platform import CLUSTER_EDITIONS
 
 
 class Renewal(NamedTuple):

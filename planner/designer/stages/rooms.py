@@ -11,8 +11,8 @@ from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import room_routes, rooms_of
+from planner.engine.rules.checks.quorum.sites import CAMPUS_MS
 from planner.engine.schema import Site
-from planner.rules.checks.quorum.sites import CAMPUS_MS
 
 ROUTE_SPEED = "site_links/*/bandwidth_mbps"
 ROUND_TRIP = "site_links/*/round_trip_ms"

@@ -16,8 +16,8 @@ from planner.engine.core.derived_values import (
 from planner.engine.core.name_series import free_names
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.rules.fixes.migration import fitting_performance_option
 from planner.engine.schema import Node
-from planner.rules.fixes.migration import fitting_performance_option
 
 FIRST_CLUSTER = "HV-CL01"
 HOST_SETTINGS = {

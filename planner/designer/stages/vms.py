@@ -12,8 +12,8 @@ from planner.engine.core.labels import version_name
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.renaming import without_broken_references
+from planner.engine.rules.checks.vms.vms import is_too_old_for_generation_2
 from planner.engine.schema import Vm, VmDisk, VmNic
-from planner.rules.checks.vms.vms import is_too_old_for_generation_2
 
 
 def vm_row(*, name: str = "", count: int, vcpus: int, memory_gib: float, disk_gib: float) -> Vm:

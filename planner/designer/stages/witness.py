@@ -20,9 +20,9 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.rooms import rooms_of
 from planner.engine.core.vms import volumes_of
+from planner.engine.rules.fixes.quorum import propose_witness, with_disk_witness
+from planner.engine.rules.fixes.storage import volume_for_validation
 from planner.engine.schema import Volume, Witness
-from planner.rules.fixes.quorum import propose_witness, with_disk_witness
-from planner.rules.fixes.storage import volume_for_validation
 
 WITNESS_SERVER = "FS01"  # outside both rooms, if the version has no cloud witness
 

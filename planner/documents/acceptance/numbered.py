@@ -16,8 +16,8 @@ from planner.documents.build_steps import steps
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.lifecycle import upgrade_obstacle
 from planner.engine.core.plan import Plan
+from planner.engine.rules.facts import facts
 from planner.engine.schema.fields import Version
-from planner.rules.facts import facts
 
 LETTER = "A"  # recorded progress tells tests from build steps by this prefix
 # The facts that a build step verifies, so that no test has to repeat it.

@@ -23,7 +23,7 @@ from planner.engine.core.formatting import and_list
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import virtual_nics_by_vlan
-from planner.rules.queries.backup import backs_up_inside_guests
+from planner.engine.rules.queries.backup import backs_up_inside_guests
 
 MAINTENANCE = "Updating or restarting a node"
 

@@ -35,7 +35,7 @@ from planner.documents.content.drawn import fitted_drawings
 from planner.documents.content.one_page import height_mm, page_height_mm
 from planner.documents.open_questions import open_questions
 from planner.engine.core.plan import Plan
-from planner.rules import Report
+from planner.engine.rules import Report
 
 UNTESTED = "The commands have not been run on Windows. Try them in a lab first."
 

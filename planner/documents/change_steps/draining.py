@@ -29,7 +29,7 @@ from planner.engine.analysis.capacity.volume_space import NEARLY_FULL_PERCENT
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import gib
-from planner.rules.checks.storage.space import nearly_full_volumes
+from planner.engine.rules.checks.storage.space import nearly_full_volumes
 
 STOPPED_VMS = placeholder("VMs to stop")
 # Get-VM omits a VM whose configuration has gone offline with its volume.

@@ -16,7 +16,7 @@ from planner.documents.shared_hardware import is_shared
 from planner.engine.core.baseline import Device
 from planner.engine.core.kept_hosts import kept_hosts, other_nodes
 from planner.engine.core.plan import Plan
-from planner.rules import Report
+from planner.engine.rules import Report
 
 SCOPE = "By signing, you approve the design, sizing and bill of materials."
 FINDINGS = "You also accept the findings."

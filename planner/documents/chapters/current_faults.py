@@ -3,10 +3,10 @@
 from planner.diagrams.cluster.options import Pin
 from planner.documents.content.blocks import Heading, Table, TableCell
 from planner.engine.core.formatting import pluralize
-from planner.rules import Report
-from planner.rules.checks.operations.health import HEALTH_RULES
-from planner.rules.problems import Problem, as_problems
-from planner.rules.report import FAULTS
+from planner.engine.rules import Report
+from planner.engine.rules.checks.operations.health import HEALTH_RULES
+from planner.engine.rules.problems import Problem, as_problems
+from planner.engine.rules.report import FAULTS
 
 MAX_ROWS = 3
 MAX_FAULTS_PER_ROW = 2

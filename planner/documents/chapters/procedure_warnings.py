@@ -8,7 +8,7 @@ from planner.documents.chapters.procedures import SHUTDOWN
 from planner.documents.content.steps import Caution
 from planner.engine.core.health import fault_heading, faults_preventing_drain
 from planner.engine.core.plan import Plan
-from planner.rules import Finding
+from planner.engine.rules import Finding
 
 COLD_START = "directory.cold-start-without-domain-controller"
 NEEDS_CONTROLLER = (

@@ -34,7 +34,7 @@ from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
 from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.core.rooms import site_noun
 from planner.engine.core.vms import disks_by_format
-from planner.rules.queries.backup import backs_up_inside_guests
+from planner.engine.rules.queries.backup import backs_up_inside_guests
 
 SHUTDOWN = "Shutting down the cluster"
 KEEP_CERTIFICATES = Caution(

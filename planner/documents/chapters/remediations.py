@@ -18,8 +18,8 @@ from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.paths import first_field, is_within, names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.subject_labels import subject_label
-from planner.rules import Finding, Report
-from planner.rules.problems import Problem, as_problems
+from planner.engine.rules import Finding, Report
+from planner.engine.rules.problems import Problem, as_problems
 
 MAX_MESSAGES = 3  # with more, the first is an example and the components are listed
 

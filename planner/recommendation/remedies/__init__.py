@@ -6,6 +6,7 @@ Settings come first, because they cost nothing. Nodes are added late, as copies 
 from collections.abc import Collection, Sequence
 
 from planner.engine.core.plan import Plan
+from planner.engine.rules.fixes import FIXES
 from planner.recommendation.change import Remedy
 from planner.recommendation.remedies import (
     capacity,
@@ -17,7 +18,6 @@ from planner.recommendation.remedies import (
     storage_paths,
     windows_version,
 )
-from planner.rules.fixes import FIXES
 
 CHANGE_KEYS = (
     "memory",

@@ -20,6 +20,8 @@ from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
+from planner.engine.rules.checks.network.network import spare_nics
+from planner.engine.rules.checks.operations.transfer import is_running_pair
 from planner.engine.schema import Interface, Network, Nic, Node
 from planner.recommendation.change import Outcome, RecommendedChange, nodes_text
 from planner.recommendation.goals import suits_direct_migration
@@ -32,8 +34,6 @@ from planner.recommendation.remedies.rewiring import (
     nics_with_cards,
 )
 from planner.recommendation.remedies.upgrade_room import slot_check
-from planner.rules.checks.network.network import spare_nics
-from planner.rules.checks.operations.transfer import is_running_pair
 
 CABLES = 2
 

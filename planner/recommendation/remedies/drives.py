@@ -13,14 +13,14 @@ from planner.engine.core.formatting import gib_to_tb, pluralize, tb, with_unit
 from planner.engine.core.ownership import with_ownership
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
+from planner.engine.rules.checks.storage.drives import HYBRID_CACHE_PERCENT, raw_gib
+from planner.engine.rules.checks.storage.s2d import MIN_CACHE_DRIVES
+from planner.engine.rules.fixes.edits import faulty_subjects
 from planner.engine.schema import Drive, Node
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.costs import cost
 from planner.recommendation.remedies.named_items import change_items
 from planner.recommendation.remedies.new_parts import owned_names, server_change
-from planner.rules.checks.storage.drives import HYBRID_CACHE_PERCENT, raw_gib
-from planner.rules.checks.storage.s2d import MIN_CACHE_DRIVES
-from planner.rules.fixes.edits import faulty_subjects
 from planner.sizing.pool import MAX_DRIVES, MIN_DRIVES
 
 POOL_SIZE_RULES = ("pool.too-small", "pool.volumes-beyond-drives")

@@ -10,6 +10,7 @@ from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.link_speeds import at_link_speeds, switch_port_speeds
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
+from planner.engine.rules import Finding
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy, apply_steps
 from planner.recommendation.goals import NO_RDMA, SLOW_PAIR
 from planner.recommendation.remedies.direct_migration import (
@@ -30,7 +31,6 @@ from planner.recommendation.remedies.switches import (
     spread_cables,
     unstack_switches,
 )
-from planner.rules import Finding
 
 SHARED_ISCSI_RULES = (
     "traffic.iscsi-with-",

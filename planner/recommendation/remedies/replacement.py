@@ -27,6 +27,7 @@ from planner.engine.core.known_hardware.tables import VENDOR_NAMES
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts, names_in, parts_at, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.rules import Finding
 from planner.engine.schema import Nic, Node, Processor
 from planner.offers.licenses import CORES_IN_A_PACK
 from planner.recommendation.change import (
@@ -44,7 +45,6 @@ from planner.recommendation.remedies.new_parts import (
     server_change,
     to_buy,
 )
-from planner.rules import Finding
 from planner.sizing.node_size import CORES_PER_SOCKET
 
 UNCERTIFIED = "certification.not-certified"

@@ -8,11 +8,11 @@ from planner.designer.second_room import USUAL_ROUTES, with_mirror, with_route_c
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import has_like_rooms, mirror_array, room_routes, rooms_of, site_noun
+from planner.engine.rules import Finding
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.recommendation.remedies.added_nodes import add_nodes
 from planner.recommendation.remedies.new_parts import owned_names
 from planner.recommendation.remedies.replacement import can_remove, remove_nodes
-from planner.rules import Finding
 
 
 def _add_mirror(others: Sequence[Plan], plan: Plan) -> Outcome | None:

@@ -13,10 +13,10 @@ from planner.engine.core.paths import names_in, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import rooms_of, site_noun
 from planner.engine.core.subject_labels import subject_label
+from planner.engine.rules import Finding
+from planner.engine.rules.fixes import FIXES, ChosenFix, Fix, apply_fixes
 from planner.engine.schema import DomainController, Witness
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy
-from planner.rules import Finding
-from planner.rules.fixes import FIXES, ChosenFix, Fix, apply_fixes
 
 WITNESS_FIX = FIXES["propose-witness"]
 NOT_RECOMMENDED = frozenset(

@@ -17,6 +17,7 @@ from planner.engine.core.grouping import common
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts, path, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.rules import Finding
 from planner.engine.schema import ArrayPort, Hba, Node
 from planner.recommendation.change import (
     Option,
@@ -37,7 +38,6 @@ from planner.recommendation.remedies.redundant_ports import partner_of
 from planner.recommendation.remedies.replacement import can_remove, remove_nodes, replace_arrays
 from planner.recommendation.remedies.switches import add_partner_switches, spread_cables
 from planner.recommendation.remedies.upgrade_room import slot_check
-from planner.rules import Finding
 
 REDUNDANT_FILE_SERVER = (
     "Choose a Scale-Out File Server with two nodes, or a NAS with two controllers. It must offer "

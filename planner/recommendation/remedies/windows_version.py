@@ -18,13 +18,13 @@ from planner.engine.core.lifecycle import SUPPORT, upgrade_declared
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import VERSIONS, Plan, at_least
 from planner.engine.core.vms import vms_by_guest_system
+from planner.engine.rules import Finding
 from planner.engine.schema.fields import Version
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.recommendation.completion import design_request
 from planner.recommendation.goals import EXTENDED_SUPPORT
 from planner.recommendation.remedies.named_items import change_items
 from planner.recommendation.server_age import old_servers
-from planner.rules import Finding
 
 END_OF_SUPPORT_RULES = ("lifecycle.out-of-support", "lifecycle.support-ends-soon")
 QUICK_MIGRATION_ONLY = "membership.workgroup-without-live-migration"

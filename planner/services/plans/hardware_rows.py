@@ -6,14 +6,14 @@ from typing import Any, NamedTuple, get_args
 from planner.engine.core.host_ports import vm_switches
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.schema import Certification, Hba, Nic, Node, StorageArray
-from planner.engine.schema.fields import Purpose
-from planner.rules.base import Problem
-from planner.rules.checks.nodes.certification import (
+from planner.engine.rules.base import Problem
+from planner.engine.rules.checks.nodes.certification import (
     certified_for_another_version,
     not_certified,
     not_looked_up,
 )
+from planner.engine.schema import Certification, Hba, Nic, Node, StorageArray
+from planner.engine.schema.fields import Purpose
 
 MAX_INTEGER = 2**31 - 1  # the limit of an integer column, which plan fields do not have
 Columns = dict[str, Any]

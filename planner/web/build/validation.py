@@ -11,8 +11,8 @@ from django.views.decorators.http import require_http_methods
 from planner.engine.core.labels import label
 from planner.engine.core.paths import names_in
 from planner.engine.core.subject_labels import field_at, subjects_label
+from planner.engine.rules import Unknown
 from planner.models import ValidationFile
-from planner.rules import Unknown
 from planner.services import validation
 from planner.services.clients.client_change import since_client_change
 from planner.services.cluster_reports import reports_of

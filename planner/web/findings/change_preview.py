@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from uuid import UUID
 
 from planner.comparison.findings import finding_changes
-from planner.rules import Finding, Level, Report, Rule
-from planner.rules.report import PROBLEM_LEVELS
+from planner.engine.rules import Finding, Level, Report, Rule
+from planner.engine.rules.report import PROBLEM_LEVELS
 from planner.web.findings.findings import FoldedFindings, fold_findings
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import Question, questions_of

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from itertools import islice
 
 from planner.engine.core.plan import Plan
-from planner.rules import Finding
-from planner.rules.fixes import Fix, fixes_for
+from planner.engine.rules import Finding
+from planner.engine.rules.fixes import Fix, fixes_for
 
 MAX_CHECKED = 20  # findings per line that are checked for available fixes
 

@@ -11,7 +11,7 @@ from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import member_name, part_of
-from planner.rules import Finding
+from planner.engine.rules import Finding
 from planner.web.grid.blocks import Block
 from planner.web.grid.common_values import common_columns
 from planner.web.grid.list_pages import cell_address

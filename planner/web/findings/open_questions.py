@@ -11,8 +11,8 @@ from planner.engine.core.paths import first_field
 from planner.engine.core.plan import Plan
 from planner.engine.core.question_sentences import question_sentence
 from planner.engine.core.subject_labels import field_at, question_key, subject_label, subjects_label
-from planner.rules import Finding, Level
-from planner.rules.stages import Stage, stage_of
+from planner.engine.rules import Finding, Level
+from planner.engine.rules.stages import Stage, stage_of
 from planner.web.findings.fix_buttons import FixButton, fix_buttons_for
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.grid.sections import BY_SLUG, PLAN_SECTIONS, PlanSection

@@ -1,6 +1,6 @@
 """The template context that all pages of a plan share."""
 
-from planner.rules import Report
+from planner.engine.rules import Report
 from planner.web.plan_access import OpenedPlan
 
 

@@ -15,8 +15,8 @@ from planner.engine.core.paths import find_value, names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import field_annotations, part_of
 from planner.engine.core.subject_labels import field_at, subject_label
+from planner.engine.rules import RULES, Finding, Report
 from planner.models import Comment
-from planner.rules import RULES, Finding, Report
 from planner.web.findings.fix_links import PlanLinks, section_of
 from planner.web.forms.part_form import posted_name
 from planner.web.grid.sections import BY_SLUG, PlanSection

@@ -3,10 +3,10 @@
 from collections.abc import Iterable
 from uuid import UUID
 
-from planner import rules
+from planner.engine import rules
 from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
-from planner.rules.fixes import ChosenFix, Fix, apply_fixes
+from planner.engine.rules.fixes import ChosenFix, Fix, apply_fixes
 from planner.services.plans.verdicts import Terms
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import Question, questions_of

@@ -12,9 +12,9 @@ from planner.designer.design import as_entered
 from planner.engine.analysis.connections.cables import cables
 from planner.engine.core.labels import choices
 from planner.engine.core.plan import Plan
+from planner.engine.rules import Level, Report
 from planner.engine.schema import AcceptedFinding
 from planner.models import Action, Team
-from planner.rules import Level, Report
 from planner.services.plans.designing import design_for_saving, other_clusters
 from planner.services.teams.teams import cable_pattern
 from planner.web.findings.change_preview import preview_changes

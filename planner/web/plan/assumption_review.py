@@ -8,8 +8,8 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods
 
 from planner.engine.core.plan import Plan
+from planner.engine.rules import Finding, check
 from planner.models import Action
-from planner.rules import Finding, check
 from planner.services.acceptance_answers import to_review
 from planner.services.assumption_review import review_assumptions, with_answers
 from planner.services.client_replies import all_replies

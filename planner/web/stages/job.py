@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from functools import cached_property
 
+from planner.engine.rules.stages import STAGES, Stage
 from planner.models import Plan as PlanRow
-from planner.rules.stages import STAGES, Stage
 from planner.services.plans.design_state import DesignState, design_state, question_counts
 from planner.services.projects.plan_stage import (
     NEXT_MILESTONE,

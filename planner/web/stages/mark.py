@@ -4,7 +4,7 @@ import datetime
 from dataclasses import dataclass
 from typing import Literal
 
-from planner.rules import Level
+from planner.engine.rules import Level
 
 # "passed" means that the job went on without finishing it. "neutral" makes no statement.
 State = Literal["ahead", "current", "attention", "done", "passed", "neutral"]

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 from planner.engine.core.formatting import and_list, pluralize
-from planner.rules import Level
+from planner.engine.rules import Level
 from planner.services.projects.progress import Progress, open_work
 from planner.web import navigation
 from planner.web.days import day

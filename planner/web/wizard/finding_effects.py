@@ -11,9 +11,9 @@ from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.known_hardware.nodes import unlisted_processor_note
 from planner.engine.core.plan import Plan
-from planner.rules import Finding, Level, Report
-from planner.rules.causes import group_by_cause
-from planner.rules.problems import Problem, as_problems
+from planner.engine.rules import Finding, Level, Report
+from planner.engine.rules.causes import group_by_cause
+from planner.engine.rules.problems import Problem, as_problems
 from planner.web.findings.change_preview import ChangePreview
 from planner.web.migration_refusals import migration_refusals
 

@@ -2,8 +2,8 @@
 
 from planner.engine.core.plan import Plan
 from planner.engine.core.subject_labels import field_at
-from planner.rules import Finding, Report, Rule
-from planner.rules.causes import group_by_cause
+from planner.engine.rules import Finding, Report, Rule
+from planner.engine.rules.causes import group_by_cause
 
 BY_PACKAGE = {
     "vms": "workload",

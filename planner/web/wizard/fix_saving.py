@@ -4,8 +4,8 @@ from django.contrib import messages
 
 from planner.engine.core.plan import Plan
 from planner.engine.plan_json import InvalidPlanError
+from planner.engine.rules import check
 from planner.models import Plan as PlanRow
-from planner.rules import check
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.saving import save_derived_plan, save_plan
 from planner.services.plans.shared_changes import SharedChangeError

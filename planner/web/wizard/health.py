@@ -15,8 +15,8 @@ from planner.engine.core.health import (
     remedy_for,
     repair_advice,
 )
+from planner.engine.rules import Level
 from planner.engine.schema import Observation
-from planner.rules import Level
 from planner.services.plans.saving import save_derived_plan
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done

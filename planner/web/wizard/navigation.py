@@ -6,8 +6,8 @@ from typing import Any
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.rules import Finding, Level, Report
-from planner.rules.report import GRAVE
+from planner.engine.rules import Finding, Level, Report
+from planner.engine.rules.report import GRAVE
 from planner.web.migration_refusals import migration_refusals
 from planner.web.stages.mark import Mark, attention
 from planner.web.step_bar import Stop

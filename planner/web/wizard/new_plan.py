@@ -11,8 +11,8 @@ from django.views.decorators.http import require_http_methods
 
 from planner.designer.answering import default_plan
 from planner.engine.core.plan import Plan
+from planner.engine.rules import check
 from planner.models import Membership, Plan as PlanRow, Team
-from planner.rules import check
 from planner.services.plans.verdicts import verdict_terms
 from planner.services.team_policy import policy_of_team
 from planner.web.http import PageRequest, wants_fragment

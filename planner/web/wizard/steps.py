@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from planner.engine.core.plan import Plan
-from planner.rules import Report
-from planner.rules.facts import Source, source
+from planner.engine.rules import Report
+from planner.engine.rules.facts import Source, source
 from planner.web.wizard import passed_checks, summaries
 from planner.web.wizard.addresses import AddressesForm
 from planner.web.wizard.certification import CertificationForm

@@ -1,5 +1,5 @@
 from planner.engine.analysis.capacity.array_space import array_spaces
-from planner.rules.checks.storage.storage import array_too_small
+from planner.engine.rules.checks.storage.storage import array_too_small
 from tests.support.builders import a_plan, a_volume, an_array, storage
 
 

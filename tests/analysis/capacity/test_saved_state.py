@@ -8,8 +8,8 @@ from planner.engine.analysis.capacity.growth import runway
 from planner.engine.analysis.capacity.volume_space import unplaced_spaces, volume_spaces
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.placement.tolerance_json import capacity_json
+from planner.engine.rules.checks.storage.space import volume_overfull
 from planner.engine.schema import CapacityPolicy
-from planner.rules.checks.storage.space import volume_overfull
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, a_volume, storage
 
 SYSTEM = a_vm_disk(size_gib=127, volume="CSV01", kind="fixed")

@@ -5,8 +5,8 @@ import pytest
 from planner.documents.cable_sheet import cables
 from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.analysis.connections.storage_paths import paths
+from planner.engine.rules.checks.storage.array_ports import too_many_cables
 from planner.engine.schema import ArrayPort
-from planner.rules.checks.storage.array_ports import too_many_cables
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -15,7 +15,7 @@ from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.core.merge import merge
 from planner.engine.core.plan_templates import for_other_clients
 from planner.engine.core.renaming import rename_references
-from planner.rules.checks.failures.single_points import single_switch
+from planner.engine.rules.checks.failures.single_points import single_switch
 from tests.sizing.answer_sets import answers_of
 from tests.support.builders import a_plan, a_switch, example
 from tests.support.switches import with_switch_values, without_links

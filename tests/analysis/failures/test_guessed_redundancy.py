@@ -9,7 +9,7 @@ from planner.engine.analysis.failures import simulate_failure
 from planner.engine.analysis.failures.components import components_of
 from planner.engine.analysis.failures.effects import UNKNOWN, UNNOTICED
 from planner.engine.core.assumptions import assumed_places, confirm
-from planner.rules import check
+from planner.engine.rules import check
 from tests.support.owned import ARRAYS, SERVERS, SWITCHES, owning
 
 

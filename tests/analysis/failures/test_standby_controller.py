@@ -7,10 +7,10 @@ from planner.engine.analysis.connections.fibre_channel_zones import build_fabric
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.analysis.failures.vm_requirements import intact_cluster
 from planner.engine.core.standby import standby_ports
-from planner.rules.checks.network.addresses import duplicate_address
-from planner.rules.checks.network.subnets import iscsi_nics_in_one_subnet
-from planner.rules.checks.storage.iscsi import portal_without_address
-from planner.rules.checks.storage.reach import array_on_one_switch
+from planner.engine.rules.checks.network.addresses import duplicate_address
+from planner.engine.rules.checks.network.subnets import iscsi_nics_in_one_subnet
+from planner.engine.rules.checks.storage.iscsi import portal_without_address
+from planner.engine.rules.checks.storage.reach import array_on_one_switch
 from tests.analysis.failures.designs import fail, with_arrays
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import by_key

@@ -10,9 +10,9 @@ from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.placement.site_loss import site_losses
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.placement.tolerance_json import capacity_json
+from planner.engine.rules import check
+from planner.engine.rules.checks.capacity.reserve import no_growth_without_a_site, none_for_a_site
 from planner.engine.schema import CapacityPolicy, Processor, Site
-from planner.rules import check
-from planner.rules.checks.capacity.reserve import no_growth_without_a_site, none_for_a_site
 from planner.web.analysis.capacity_answer import capacity_answer
 from tests.designs import DESIGNS
 from tests.support.builders import a_node, a_plan, a_vm

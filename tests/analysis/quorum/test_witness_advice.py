@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.analysis.quorum.witness_advice import witness_advice
+from planner.engine.rules import check
 from planner.engine.schema import Directory, Quorum, Site, Witness
-from planner.rules import check
 from tests.support.builders import a_node, a_plan, example, storage
 
 

@@ -13,7 +13,7 @@ from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.build_steps.step_list import step_data
 from planner.documents.change_steps import task_steps
 from planner.documents.html import document_html
-from planner.rules import check
+from planner.engine.rules import check
 from planner.services.plans.saving import create_plan
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import by_key, printed, read, upgraded, with_tpm

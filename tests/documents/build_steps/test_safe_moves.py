@@ -13,7 +13,7 @@ from planner.documents.proposal.preparation import prepare
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
 from planner.engine.core.project_dates import FinishedTask
-from planner.rules import check
+from planner.engine.rules import check
 from tests.change_plan.test_dates import MARCH
 from tests.support.kept_hosts import (
     HOST,

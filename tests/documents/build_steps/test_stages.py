@@ -31,8 +31,8 @@ from planner.documents.content.steps import Actions, Caution, Commands, StepBloc
 from planner.documents.html import document_html
 from planner.documents.word.writer import write_word
 from planner.engine.former_wording.released_titles import SUCCESSORS
+from planner.engine.rules import check
 from planner.engine.schema import Interface, Network, Vm
-from planner.rules import check
 from tests.documents.build_steps.plans import by_key, printed, read
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named, texts_of

@@ -13,7 +13,7 @@ from planner.documents.proposal.english.failures import (
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failure_lines import failure_lines
 from planner.documents.proposal.failures import open_places
-from planner.rules import check
+from planner.engine.rules import check
 from tests.analysis.failures.designs import pool, with_arrays
 from tests.analysis.failures.test_common_designs import non_uniform, virtual_san
 from tests.designs import DESIGNS

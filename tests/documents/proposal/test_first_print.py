@@ -26,12 +26,12 @@ from planner.documents.proposal.preparation import (
 )
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.core.paths import with_value
+from planner.engine.rules import check
 from planner.engine.schema import ClosedDates, OwnWork, Witness
 from planner.offers import offer_json
 from planner.offers.move_costs import totals
 from planner.offers.prices import sums, total
 from planner.offers.schema import Edit, Migration, MoveCost, Price, Question, Scope, Situation, Term
-from planner.rules import check
 from planner.services.offers.page_content import ProposalContent
 from tests.documents.corpus import texts_of
 from tests.documents.proposal.reading import plain, sheet

@@ -2,9 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.schema import CapacityPolicy, Cluster, ClusterProperties, DynamicMemory
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.capacity.capacity import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.capacity.capacity import (
     anti_affinity_beyond_nodes,
     csv_cache_too_large,
     too_little_memory,
@@ -14,6 +13,7 @@ from planner.rules.checks.capacity.capacity import (
     vm_fits_lost_nodes_only,
     vm_larger_than_any_node,
 )
+from planner.engine.schema import CapacityPolicy, Cluster, ClusterProperties, DynamicMemory
 from tests.support.builders import a_node, a_plan, a_vm
 
 

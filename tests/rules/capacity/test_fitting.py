@@ -1,5 +1,5 @@
+from planner.engine.rules import RULES
 from planner.engine.schema import CapacityPolicy, Cluster, ClusterProperties
-from planner.rules import RULES
 from tests.support.builders import a_node, a_plan, a_vm
 
 

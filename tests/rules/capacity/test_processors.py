@@ -1,11 +1,11 @@
 import pytest
 
-from planner.engine.schema import CapacityPolicy
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.capacity.processors import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.capacity.processors import (
     too_many_vcpus_after_failures,
     too_many_vcpus_per_logical_processor,
 )
+from planner.engine.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm
 
 

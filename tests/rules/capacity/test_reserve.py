@@ -1,11 +1,11 @@
 import pytest
 
-from planner.engine.schema import CapacityPolicy, DynamicMemory, Site, Storage, Volume
-from planner.rules import Problem
-from planner.rules.checks.capacity.reserve import (
+from planner.engine.rules import Problem
+from planner.engine.rules.checks.capacity.reserve import (
     idle_memory,
     none_for_a_site,
 )
+from planner.engine.schema import CapacityPolicy, DynamicMemory, Site, Storage, Volume
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk
 
 

@@ -2,8 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.rules import Problem, Unknown
-from planner.rules.checks.failures.survival import one_feed, one_rack
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.failures.survival import one_feed, one_rack
 from tests.designs import DESIGNS
 from tests.support.builders import (
     a_network,

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.designer.quick_start import quick_start
+from planner.engine.rules import Level, check
 from planner.recommendation import recommend
-from planner.rules import Level, check
 from tests.support.single_failures import single_failures
 
 

@@ -1,14 +1,14 @@
 import pytest
 
-from planner.engine.schema import Cluster, Directory, DomainController, Host
-from planner.rules import RULES, Problem
-from planner.rules.checks.identity.directory import (
+from planner.engine.rules import RULES, Problem
+from planner.engine.rules.checks.identity.directory import (
     cold_start_without_domain_controller,
     dns_on_this_cluster_only,
     no_domain_controller_outside,
     no_such_functional_level,
     prestaged_without_domain,
 )
+from planner.engine.schema import Cluster, Directory, DomainController, Host
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, a_vm_nic
 
 

@@ -1,13 +1,13 @@
 import pytest
 
-from planner.engine.schema import Cluster, ClusterAddress, Directory
-from planner.rules import RULES, Problem, Unknown, check
-from planner.rules.checks.identity.identity import (
+from planner.engine.rules import RULES, Problem, Unknown, check
+from planner.engine.rules.checks.identity.identity import (
     client_network_without_cluster_address,
     dhcp_without_dhcp_network,
     name_refused,
     single_label_domain,
 )
+from planner.engine.schema import Cluster, ClusterAddress, Directory
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, an_interface
 
 

@@ -2,15 +2,15 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.schema import LiveMigration, NicTeam, VirtualSwitch
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.network.adapters import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.network.adapters import (
     no_uplink,
     slow_cluster_link,
     slow_iscsi_link,
     slow_live_migration_link,
     unlike_links,
 )
+from planner.engine.schema import LiveMigration, NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface
 
 HV01 = "nodes/HV01"

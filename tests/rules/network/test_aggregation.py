@@ -1,11 +1,11 @@
 import pytest
 
-from planner.engine.schema import NicTeam
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.network.aggregation import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.network.aggregation import (
     one_card,
     split_port_channel,
 )
+from planner.engine.schema import NicTeam
 from tests.support.builders import a_nic, a_node, a_plan, a_switch
 
 T1 = "teams/T1"

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from clusterwright import quick_start
-from planner.rules import check
+from planner.engine.rules import check
 
 
 @pytest.mark.parametrize(

@@ -1,12 +1,12 @@
 import pytest
 
-from planner.engine.schema import Drive
-from planner.rules import Problem, Unknown
-from planner.rules.checks.network.backbone import (
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.network.backbone import (
     no_rdma,
     single_nic,
     slow_for_its_servers,
 )
+from planner.engine.schema import Drive
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface, storage
 
 

@@ -1,8 +1,8 @@
 import pytest
 
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.network.cabling import port_taken_twice, too_few_direct_cables
 from planner.engine.schema import ArrayPort, Storage
-from planner.rules import Problem, Unknown
-from planner.rules.checks.network.cabling import port_taken_twice, too_few_direct_cables
 from tests.support.builders import (
     a_network,
     a_nic,

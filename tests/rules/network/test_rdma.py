@@ -1,14 +1,14 @@
 import pytest
 
-from planner.engine.schema import NicTeam, VirtualSwitch
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.network.rdma import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.network.rdma import (
     infiniband_below_virtual_switch,
     lost_in_a_team,
     roce_without_dcb,
     taken_nic,
     untagged_roce,
 )
+from planner.engine.schema import NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_switch, an_interface
 
 NIC1 = "nodes/HV01/nics/NIC1"

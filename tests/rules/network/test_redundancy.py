@@ -5,9 +5,9 @@ import pytest
 from planner.designer.quick_start import quick_start
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.core.accepted_findings import subject_state
+from planner.engine.rules import Problem, Unknown, check
+from planner.engine.rules.checks.network.redundancy import shared_card, shared_switch
 from planner.engine.schema import AcceptedFinding
-from planner.rules import Problem, Unknown, check
-from planner.rules.checks.network.redundancy import shared_card, shared_switch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_switch, an_interface
 
 NETWORKS = (a_network("LAN", "management", "vm"), a_network("Heartbeat", "cluster"))

@@ -2,15 +2,15 @@ from ipaddress import ip_network
 
 import pytest
 
-from planner.engine.schema import ArrayPort, Cluster, ClusterAddress, Storage, StorageArray
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.network.subnets import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.network.subnets import (
     cluster_address_outside,
     fixed_cluster_address_beside_dhcp,
     overlapping_subnets,
     too_few_addresses,
     usable_addresses,
 )
+from planner.engine.schema import ArrayPort, Cluster, ClusterAddress, Storage, StorageArray
 from tests.support.builders import a_network, a_node, a_plan, an_interface
 
 

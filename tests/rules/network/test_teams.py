@@ -2,14 +2,14 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.schema import NicTeam, VirtualSwitch
-from planner.rules import Problem, Unknown
-from planner.rules.checks.network.teams import (
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.network.teams import (
     lbfo_below_virtual_switch,
     set_without_virtual_switch,
     unlike_lbfo_members,
     unlike_set_members,
 )
+from planner.engine.schema import NicTeam, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface
 
 T1 = "teams/T1"

@@ -2,13 +2,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.schema import VirtualSwitch
-from planner.rules import RULES, Level, Problem, Unknown, check
-from planner.rules.checks.network.traffic import (
+from planner.engine.rules import RULES, Level, Problem, Unknown, check
+from planner.engine.rules.checks.network.traffic import (
     iscsi_with_other_traffic,
     mtu_above_switch,
     two_vlans_on_one_nic,
 )
+from planner.engine.schema import VirtualSwitch
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -1,12 +1,12 @@
 import pytest
 
-from planner.engine.schema import NicTeam, VirtualSwitch
-from planner.rules import RULES, Problem
-from planner.rules.checks.network.uplinks import (
+from planner.engine.rules import RULES, Problem
+from planner.engine.rules.checks.network.uplinks import (
     bound_to_a_team_member,
     shared_uplink,
     vlan_out_of_reach,
 )
+from planner.engine.schema import NicTeam, VirtualSwitch
 from tests.support.builders import a_nic, a_node, a_plan, a_vm, a_vm_nic
 
 V1 = "virtual_switches/V1"

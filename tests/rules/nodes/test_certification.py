@@ -1,13 +1,13 @@
 import pytest
 
-from planner.engine.schema import Certification
-from planner.rules import Problem, Unknown
-from planner.rules.checks.nodes.certification import (
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.nodes.certification import (
     certified_for_another_version,
     no_proof,
     not_certified,
     not_looked_up,
 )
+from planner.engine.schema import Certification
 from tests.support.builders import a_nic, a_node, a_plan, an_array, an_hba, certified, storage
 
 NODE = "nodes/HV01"

@@ -1,7 +1,7 @@
 import pytest
 
+from planner.engine.rules import RULES
 from planner.engine.schema import Host
-from planner.rules import RULES
 from tests.support.builders import a_nic, a_node, a_plan
 
 

@@ -1,11 +1,11 @@
 import pytest
 
-from planner.engine.schema import Processor
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.nodes.hardware import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.nodes.hardware import (
     single_power_feed,
     too_many_logical_processors,
 )
+from planner.engine.schema import Processor
 from tests.support.builders import a_node, a_plan, storage
 
 NODE = "nodes/HV01"

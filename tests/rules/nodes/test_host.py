@@ -1,12 +1,12 @@
 import pytest
 
-from planner.engine.schema import Host
-from planner.rules import Problem
-from planner.rules.checks.nodes.host import (
+from planner.engine.rules import Problem
+from planner.engine.rules.checks.nodes.host import (
     complete_memory_dump,
     other_roles,
     own_clocks,
 )
+from planner.engine.schema import Host
 from tests.support.builders import a_node, a_plan, an_array, storage
 
 

@@ -1,6 +1,6 @@
 import pytest
 
-from planner.rules import check
+from planner.engine.rules import check
 from tests.support.builders import a_node, a_plan
 
 

@@ -1,8 +1,8 @@
 import pytest
 
 from planner.engine.core.plan import VERSIONS
-from planner.rules import Problem, Unknown
-from planner.rules.checks.nodes.platform import (
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.nodes.platform import (
     edition_without_failover_clustering,
     no_such_edition,
     storage_spaces_direct_without_datacenter,

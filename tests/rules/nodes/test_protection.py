@@ -1,10 +1,10 @@
 import pytest
 
-from planner.engine.schema import Host
-from planner.rules import Problem, Unknown
-from planner.rules.checks.nodes.protection import (
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.nodes.protection import (
     ntlm_blocked_too_early,
 )
+from planner.engine.schema import Host
 from tests.support.builders import a_node, a_plan
 
 

@@ -2,8 +2,8 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.rules.checks.nodes.updates import known_fault, old_media
 from planner.engine.schema import NicTeam, Operations, Processor
-from planner.rules.checks.nodes.updates import known_fault, old_media
 from tests.support.builders import a_node, a_plan, a_volume, storage
 
 

@@ -1,6 +1,6 @@
 import pytest
 
-from planner.rules.queries.backup import is_clustered_backup
+from planner.engine.rules.queries.backup import is_clustered_backup
 
 
 @pytest.mark.parametrize(

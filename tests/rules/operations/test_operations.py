@@ -1,8 +1,7 @@
 import pytest
 
-from planner.engine.schema import Directory, Operations
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.operations.operations import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.operations.operations import (
     cluster_aware_updating_across_domains,
     cluster_aware_updating_beside_another_tool,
     name_servers_not_started,
@@ -10,6 +9,7 @@ from planner.rules.checks.operations.operations import (
     no_backup,
     no_update_source,
 )
+from planner.engine.schema import Directory, Operations
 from tests.support.builders import a_node, a_plan, a_vm, a_volume, storage
 
 

@@ -1,14 +1,14 @@
 import pytest
 
-from planner.engine.schema import Site, SiteLink
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.quorum.sites import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.quorum.sites import (
     addresses_lost_with_one_site,
     campus_too_far_apart,
     no_network_for_a_site,
     replica_too_far_away,
     thin_line,
 )
+from planner.engine.schema import Site, SiteLink
 from tests.support.builders import (
     a_network,
     a_node,

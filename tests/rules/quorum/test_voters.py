@@ -1,11 +1,11 @@
 import pytest
 
-from planner.engine.schema import CapacityPolicy, Quorum, Site, Witness
-from planner.rules import RULES, Problem
-from planner.rules.checks.quorum.voters import (
+from planner.engine.rules import RULES, Problem
+from planner.engine.rules.checks.quorum.voters import (
     taken_without_second_site,
     too_few_for_failures,
 )
+from planner.engine.schema import CapacityPolicy, Quorum, Site, Witness
 from tests.support.builders import a_node, a_plan
 
 NAMES = ("HV01", "HV02", "HV03", "HV04", "HV05")

@@ -1,11 +1,11 @@
 import pytest
 
-from planner.engine.schema import Cluster, Quorum, Witness
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.quorum.witness import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.quorum.witness import (
     share_on_the_cluster,
     unused_disk,
 )
+from planner.engine.schema import Cluster, Quorum, Witness
 from tests.support.builders import a_node, a_plan, a_vm, a_volume, storage
 
 

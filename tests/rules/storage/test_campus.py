@@ -1,8 +1,8 @@
 import pytest
 
+from planner.engine.rules import Problem, Unknown, check
+from planner.engine.rules.checks.storage.campus import is_campus, unlike_rooms
 from planner.engine.schema import Drive, Site
-from planner.rules import Problem, Unknown, check
-from planner.rules.checks.storage.campus import is_campus, unlike_rooms
 from tests.analysis.failures.designs import pool
 from tests.support.builders import a_node, a_plan, example, storage
 from tests.support.edits import edited

@@ -2,12 +2,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.schema import Drive
-from planner.rules import Problem
-from planner.rules.checks.storage.drives import (
+from planner.engine.rules import Problem
+from planner.engine.rules.checks.storage.drives import (
     small_cache,
     unsuited_cache,
 )
+from planner.engine.schema import Drive
 from tests.support.builders import a_node, a_plan, storage
 
 

@@ -1,10 +1,10 @@
 import pytest
 
-from planner.engine.schema import Mpio
-from planner.rules import RULES, Problem
-from planner.rules.checks.storage.multipath import (
+from planner.engine.rules import RULES, Problem
+from planner.engine.rules.checks.storage.multipath import (
     unlike_numbers_of_ports,
 )
+from planner.engine.schema import Mpio
 from tests.support.builders import a_node, a_plan, an_hba, storage
 
 

@@ -1,11 +1,11 @@
 import pytest
 
-from planner.engine.schema import Directory
-from planner.rules import RULES, Level, Problem, Unknown
-from planner.rules.checks.storage.partitions import (
+from planner.engine.rules import RULES, Level, Problem, Unknown
+from planner.engine.rules.checks.storage.partitions import (
     no_such_allocation_unit,
     too_large_for_allocation_unit,
 )
+from planner.engine.schema import Directory
 from tests.support.builders import a_plan, a_volume, storage
 
 CSV01 = "storage/volumes/CSV01"

@@ -2,14 +2,14 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.schema import CapacityPolicy, Drive, Operations, Quorum, Witness
-from planner.rules import RULES, Level, Problem, Unknown, check
-from planner.rules.checks.storage.pool import (
+from planner.engine.rules import RULES, Level, Problem, Unknown, check
+from planner.engine.rules.checks.storage.pool import (
     beyond_2016,
     too_few_nodes,
     too_small,
     two_way_mirror,
 )
+from planner.engine.schema import CapacityPolicy, Drive, Operations, Quorum, Witness
 from tests.support.builders import a_node, a_plan, a_volume, storage
 
 V = "storage/volumes/V"

@@ -1,12 +1,12 @@
 import pytest
 
-from planner.engine.schema import ArrayPort
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.storage.reach import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.storage.reach import (
     array_on_one_switch,
     array_out_of_reach,
     dead_end_hba,
 )
+from planner.engine.schema import ArrayPort
 from tests.support.builders import (
     a_node,
     a_plan,

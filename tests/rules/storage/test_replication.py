@@ -1,7 +1,7 @@
 import pytest
 
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.storage.replication import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.storage.replication import (
     no_copy_in_another_site,
     unlike_arrays,
 )

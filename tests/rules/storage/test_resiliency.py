@@ -1,10 +1,10 @@
 import pytest
 
-from planner.engine.schema import CapacityPolicy
-from planner.rules import Problem
-from planner.rules.checks.storage.resiliency import (
+from planner.engine.rules import Problem
+from planner.engine.rules.checks.storage.resiliency import (
     fewer_copies_than_failures,
 )
+from planner.engine.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_volume, storage
 
 CSV01 = "storage/volumes/CSV01"

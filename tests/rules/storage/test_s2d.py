@@ -1,16 +1,16 @@
 import pytest
 
-from planner.engine.schema import Drive
-from planner.rules import Problem, Unknown
-from planner.rules.checks.network.adapters import unlike_names
-from planner.rules.checks.network.network import node_off_network
-from planner.rules.checks.storage.s2d import (
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.network.adapters import unlike_names
+from planner.engine.rules.checks.network.network import node_off_network
+from planner.engine.rules.checks.storage.s2d import (
     hdd_only,
     no_full_mesh,
     pool_on_san,
     too_few_drives,
 )
-from planner.rules.checks.storage.volumes import refs_beside_spaces_direct
+from planner.engine.rules.checks.storage.volumes import refs_beside_spaces_direct
+from planner.engine.schema import Drive
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -1,8 +1,8 @@
 import pytest
 
+from planner.engine.rules import RULES, Problem
+from planner.engine.rules.checks.storage.sas import raid_controller, too_few_ports, unconnected_hbas
 from planner.engine.schema import ArrayPort
-from planner.rules import RULES, Problem
-from planner.rules.checks.storage.sas import raid_controller, too_few_ports, unconnected_hbas
 from tests.support.builders import a_node, a_plan, an_array, an_hba, storage
 
 

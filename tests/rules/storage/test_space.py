@@ -1,13 +1,13 @@
 import pytest
 
-from planner.engine.schema import CapacityPolicy
-from planner.rules import Problem, Unknown
-from planner.rules.checks.storage.space import (
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.storage.space import (
     fixed_disks_beyond_volume,
     no_room_for_snapshots,
     volume_overfull,
     volume_without_reserve,
 )
+from planner.engine.schema import CapacityPolicy
 from tests.support.builders import a_plan, a_vm, a_vm_disk, a_volume, an_array, storage
 
 CSV01 = "storage/volumes/CSV01"

@@ -1,8 +1,7 @@
 import pytest
 
-from planner.engine.schema import ArrayPort
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.storage.storage import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.storage.storage import (
     array_too_small,
     luns_beyond_array,
     no_data_volume,
@@ -10,6 +9,7 @@ from planner.rules.checks.storage.storage import (
     single_controller,
     too_few_registrations,
 )
+from planner.engine.schema import ArrayPort
 from tests.support.builders import a_node, a_plan, a_volume, an_array, storage
 
 SAN = "storage/arrays/SAN01"

@@ -1,5 +1,5 @@
+from planner.engine.rules.checks.storage.wwpns import duplicate
 from planner.engine.schema import ArrayPort
-from planner.rules.checks.storage.wwpns import duplicate
 from tests.support.builders import a_node, a_plan, an_array, an_hba, storage
 
 ZEROS = ":".join(["00"] * 8)

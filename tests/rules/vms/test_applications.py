@@ -1,8 +1,8 @@
 import pytest
 
+from planner.engine.rules import RULES, check
+from planner.engine.rules.checks.vms.applications import copied_storage, disk_type, dynamic_memory
 from planner.engine.schema import DynamicMemory, Operations, Storage
-from planner.rules import RULES, check
-from planner.rules.checks.vms.applications import copied_storage, disk_type, dynamic_memory
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, a_volume, an_array
 
 EXCHANGE = "Windows Server 2022 with Exchange Server 2019"

@@ -1,7 +1,7 @@
 import pytest
 
-from planner.rules import Problem, Unknown
-from planner.rules.checks.vms.controllers import boot_disk_too_large, too_many_disks
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.vms.controllers import boot_disk_too_large, too_many_disks
 from tests.support.builders import a_plan, a_vm, a_vm_disk
 
 VM01 = "vms/VM01"

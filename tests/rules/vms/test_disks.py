@@ -2,8 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.rules import Problem, Unknown
-from planner.rules.checks.vms.disks import (
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.vms.disks import (
     differencing,
     many_pass_through,
     not_on_cluster_storage,

@@ -1,8 +1,8 @@
 import pytest
 
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.vms.dynamic_memory import bounds_out_of_order
 from planner.engine.schema import DynamicMemory
-from planner.rules import Problem, Unknown
-from planner.rules.checks.vms.dynamic_memory import bounds_out_of_order
 from tests.support.builders import a_plan, a_vm
 
 VM01 = "vms/VM01"

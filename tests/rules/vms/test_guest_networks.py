@@ -1,11 +1,11 @@
 import pytest
 
-from planner.engine.schema import VirtualSwitch
-from planner.rules import RULES, Problem
-from planner.rules.checks.vms.guest_networks import (
+from planner.engine.rules import RULES, Problem
+from planner.engine.rules.checks.vms.guest_networks import (
     beside_iscsi,
     same_mac_range,
 )
+from planner.engine.schema import VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, a_vm_nic, an_interface
 
 

@@ -1,13 +1,13 @@
 import pytest
 
-from planner.engine.schema import VirtualSwitch
-from planner.rules import RULES, Problem, Unknown
-from planner.rules.checks.vms.guests import (
+from planner.engine.rules import RULES, Problem, Unknown
+from planner.engine.rules.checks.vms.guests import (
     dedicated_nic_missing,
     dedicated_nic_without_switch,
     unknown_vlan,
     virtual_fibre_channel_without_hba,
 )
+from planner.engine.schema import VirtualSwitch
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -1,8 +1,8 @@
 import pytest
 
+from planner.engine.rules import RULES, Unknown, check
+from planner.engine.rules.checks.vms.hosting import vm_spans_numa_nodes
 from planner.engine.schema import CapacityPolicy, DynamicMemory, Host, Processor
-from planner.rules import RULES, Unknown, check
-from planner.rules.checks.vms.hosting import vm_spans_numa_nodes
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_nic
 
 

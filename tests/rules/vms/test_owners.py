@@ -1,9 +1,9 @@
 import pytest
 
+from planner.engine.rules import RULES, Problem
+from planner.engine.rules.checks.vms.owners import domain_controllers_together
+from planner.engine.rules.fixes import fixes_for
 from planner.engine.schema import CapacityPolicy
-from planner.rules import RULES, Problem
-from planner.rules.checks.vms.owners import domain_controllers_together
-from planner.rules.fixes import fixes_for
 from tests.support.builders import a_node, a_plan, a_vm
 
 NODES = tuple(a_node(f"HV0{at}") for at in range(1, 5))

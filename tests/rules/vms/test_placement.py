@@ -1,8 +1,11 @@
 import pytest
 
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.vms.placement import (
+    no_folder_of_their_own,
+    outside_cluster_storage,
+)
 from planner.engine.schema import Host
-from planner.rules import Problem, Unknown
-from planner.rules.checks.vms.placement import no_folder_of_their_own, outside_cluster_storage
 from tests.support.builders import a_plan, a_vm, a_vm_disk, a_volume, storage
 
 CSV = a_volume("CSV01")

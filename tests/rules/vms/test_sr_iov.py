@@ -1,8 +1,8 @@
 import pytest
 
+from planner.engine.rules import Problem, Unknown
+from planner.engine.rules.checks.vms.sr_iov import over_an_lbfo_team
 from planner.engine.schema import NicTeam, VirtualSwitch
-from planner.rules import Problem, Unknown
-from planner.rules.checks.vms.sr_iov import over_an_lbfo_team
 from tests.support.builders import a_nic, a_node, a_plan, a_vm, a_vm_nic
 
 V1 = "virtual_switches/V1"

@@ -1,7 +1,7 @@
 import pytest
 
+from planner.engine.rules import RULES
 from planner.engine.schema import VirtualSan, VmHba
-from planner.rules import RULES
 from tests.support.builders import a_node, a_plan, a_vm, an_hba
 
 

@@ -2,9 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.schema import DynamicMemory
-from planner.rules import RULES, Problem, Unknown, check
-from planner.rules.checks.vms.vms import (
+from planner.engine.rules import RULES, Problem, Unknown, check
+from planner.engine.rules.checks.vms.vms import (
     guest_too_old_for_generation_2,
     not_highly_available,
     old_generation,
@@ -12,6 +11,7 @@ from planner.rules.checks.vms.vms import (
     too_much_memory,
     wait_for_each_other,
 )
+from planner.engine.schema import DynamicMemory
 from tests.support.builders import a_node, a_plan, a_vm
 
 VM01 = "vms/VM01"

@@ -15,8 +15,8 @@ from planner.documents.chapters.capacity import side_by_side
 from planner.documents.chapters.memory import memory
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.core.paths import change_part
-from planner.rules import check
-from planner.rules.team_policy import TeamPolicy
+from planner.engine.rules import check
+from planner.engine.rules.team_policy import TeamPolicy
 from planner.services.plans.saving import create_plan
 from planner.services.team_policy import policy_digest, save_policy
 from planner.web.analysis.capacity_answer import capacity_answer

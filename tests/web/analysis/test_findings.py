@@ -6,11 +6,11 @@ from uuid import uuid4
 import pytest
 from django.urls import reverse
 
-from planner import rules
+from planner.engine import rules
+from planner.engine.rules import Level
+from planner.engine.rules.causes import group_by_cause
 from planner.engine.schema import AcceptedFinding
 from planner.models import Membership, Plan as PlanRow
-from planner.rules import Level
-from planner.rules.causes import group_by_cause
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.findings.findings import fold_findings

@@ -10,9 +10,9 @@ from planner.designer.answering import derive
 from planner.designer.change_request import ChangeRequest
 from planner.designer.questions.answers import default_answers
 from planner.documents.open_questions import open_questions
+from planner.engine.rules import check
 from planner.recommendation import recommend
 from planner.recommendation.requested_change import plan_request
-from planner.rules import check
 from planner.services.plans.today import create_project, plan_change
 from tests.support.builders import example
 from tests.support.jobs import open_page

@@ -12,7 +12,7 @@ from django.urls import reverse
 
 from planner import models
 from planner.engine import plan_json
-from planner.rules import check
+from planner.engine.rules import check
 from planner.services import validation
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.validation import store_validation_report

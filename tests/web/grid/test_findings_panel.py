@@ -11,7 +11,7 @@ import pytest
 from django.urls import reverse
 from django.utils.html import escape
 
-from planner import rules
+from planner.engine import rules
 from planner.engine.schema import AcceptedFinding, CapacityPolicy
 from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan, save_plan

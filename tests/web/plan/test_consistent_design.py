@@ -9,8 +9,8 @@ from clusterwright import quick_start
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.recovery import recovery_groups
 from planner.engine.core.paths import with_value
+from planner.engine.rules import check
 from planner.engine.schema import RecoveryGroup
-from planner.rules import check
 from planner.web.analysis.failure_outcome import _describe_quorum
 from planner.web.findings.fix_links import PlanLinks
 from tests.support.jobs import job_at, open_page

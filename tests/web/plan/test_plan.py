@@ -8,11 +8,11 @@ from uuid import UUID
 import pytest
 from django.urls import reverse
 
-from planner import rules
 from planner.designer.answering import derive
 from planner.designer.questions.answers import Answers
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
+from planner.engine import rules
 from planner.engine.core.formatting import pluralize
 from planner.engine.schema import CapacityPolicy, Certification, Storage
 from planner.models import Guest, Membership

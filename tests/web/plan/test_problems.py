@@ -11,8 +11,8 @@ from planner.documents.chapters.verdict_reason import supported_sentence
 from planner.engine import schema
 from planner.engine.core.plan import Plan
 from planner.engine.core.question_sentences import QUESTIONS
-from planner.rules import check
-from planner.rules.problems import problems
+from planner.engine.rules import check
+from planner.engine.rules.problems import problems
 from planner.services.plans.saving import create_plan
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import questions_of

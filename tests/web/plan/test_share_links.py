@@ -8,8 +8,7 @@ import pytest
 from django.contrib.sessions.models import Session
 from django.utils import timezone
 
-from planner import rules
-from planner.engine import plan_json
+from planner.engine import plan_json, rules
 from planner.engine.schema import Observation
 from planner.models import Event, Export, Membership, ShareLink
 from planner.services import jobs, sharing

@@ -10,9 +10,9 @@ from django.utils import timezone
 
 from planner.designer.quick_start import quick_start
 from planner.documents.build_progress import step_progress
+from planner.engine.rules import Level
 from planner.engine.schema import AcceptedFinding
 from planner.models import Plan as PlanRow, StepRecord
-from planner.rules import Level
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import set_closed

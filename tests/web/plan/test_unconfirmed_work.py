@@ -6,8 +6,8 @@ import pytest
 from django.urls import reverse
 
 from planner.documents.proposal.failure_lines import UNNOTICED, assumes_power_feeds, failure_lines
+from planner.engine.rules import check
 from planner.models import Plan as PlanRow
-from planner.rules import check
 from planner.services.plans.today import create_project
 from planner.services.projects.stages import set_closed
 from tests.second_week.projects import memory_upgrade

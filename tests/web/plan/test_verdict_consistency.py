@@ -15,8 +15,8 @@ from planner.designer.quick_start import quick_start
 from planner.documents.chapters.cover import cover
 from planner.documents.content.document_info import DocumentInfo
 from planner.engine import plan_json
+from planner.engine.rules import check
 from planner.engine.schema import Certification, OldHost
-from planner.rules import check
 from planner.services import sharing
 from planner.services.clients.clients import client_key
 from planner.services.offers.options import save_as_option

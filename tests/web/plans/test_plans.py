@@ -12,7 +12,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
-from planner import rules
+from planner.engine import rules
 from planner.models import Guest, Membership, Plan as PlanRow, Team, User
 from planner.offers.schema import Offer, Option
 from planner.services.offers.storing import create_offer

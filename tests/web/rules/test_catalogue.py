@@ -5,9 +5,9 @@ import re
 import pytest
 from django.utils.html import escape
 
-from planner.rules import RULES, Level
-from planner.rules.base import Rule
-from planner.rules.facts import Source, fact
+from planner.engine.rules import RULES, Level
+from planner.engine.rules.base import Rule
+from planner.engine.rules.facts import Source, fact
 from planner.web.rules.catalogue import RuleFilterForm, subjects
 
 

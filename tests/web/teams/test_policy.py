@@ -5,8 +5,8 @@ from django.core.management import call_command
 from django.urls import reverse
 
 from planner.engine.core.paths import with_value
+from planner.engine.rules.policy_file import read_policy
 from planner.models import Membership, Plan as PlanRow
-from planner.rules.policy_file import read_policy
 from planner.services.plans.saving import create_plan
 from planner.services.plans.verdicts import settle_verdicts
 from planner.services.team_policy import policy_of_team

@@ -6,8 +6,8 @@ from django.urls import reverse
 from planner.designer.quick_start import quick_start
 from planner.engine.analysis.several_clusters import addresses_used_twice
 from planner.engine.core.assumptions import assumed_places
+from planner.engine.rules import Level, check
 from planner.models import Plan as PlanRow
-from planner.rules import Level, check
 from planner.services.offers.options import add_option
 from planner.services.releases import release_plan
 from tests.support.pages import form_data

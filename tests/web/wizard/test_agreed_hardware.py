@@ -6,7 +6,7 @@ from django.urls import reverse
 from planner.change_plan import change_plan
 from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import change_part
-from planner.rules import Level, check
+from planner.engine.rules import Level, check
 from planner.services.plans.designing import held_back
 from planner.services.plans.today import create_project
 from tests.second_week.projects import replacement

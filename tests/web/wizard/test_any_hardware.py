@@ -8,7 +8,7 @@ from planner.designer.port_traffic import fits_one_table, ports_of, traffic_type
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.storage import FIRST_VERSION
 from planner.engine import plan_json
-from planner.rules import check
+from planner.engine.rules import check
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.steps import BY_SLUG
 from tests.support.generated import count_cases

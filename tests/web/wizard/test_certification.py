@@ -8,8 +8,8 @@ from planner.designer.nic_cards import card_model
 from planner.designer.quick_start import quick_start
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.paths import map_parts, replace_at, with_value
+from planner.engine.rules import check
 from planner.engine.schema import Certification
-from planner.rules import check
 from planner.web.wizard.certification import models_of
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step

@@ -4,7 +4,7 @@ import pytest
 
 from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import replace_at
-from planner.rules import RULES, check
+from planner.engine.rules import RULES, check
 from planner.web.wizard.checks import checks_for
 from planner.web.wizard.steps import BY_SLUG
 from tests.support.client_designs import client_design

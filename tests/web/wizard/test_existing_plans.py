@@ -10,9 +10,9 @@ from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.hardware import change_parts
 from planner.engine.core.paths import replace_at
 from planner.engine.core.plan import Plan
+from planner.engine.rules import check
 from planner.engine.schema import Vm, VmDisk
 from planner.models import Guest
-from planner.rules import check
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import add_option
 from planner.web.wizard.certification import models_of

@@ -4,8 +4,8 @@ import pytest
 
 from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import with_value
+from planner.engine.rules import RULES
 from planner.models import Plan as PlanRow
-from planner.rules import RULES
 from planner.services.releases import release_plan
 from tests.recommendation.designs import drawn_design, faults
 from tests.support.stored import now

@@ -7,8 +7,8 @@ from django.urls import reverse
 
 from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import replace_at, with_value
+from planner.engine.rules import check
 from planner.engine.schema import Certification
-from planner.rules import check
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step, visit
 

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from planner.designer.quick_start import quick_start
+from planner.engine.rules import RULES, Level, check
 from planner.engine.schema import AcceptedFinding
-from planner.rules import RULES, Level, check
 from planner.web.wizard import summaries
 from planner.web.wizard.finding_steps import BY_RULE, step_of
 from planner.web.wizard.navigation import navigation

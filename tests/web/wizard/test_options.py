@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.engine.rules import check
 from planner.models import Guest
-from planner.rules import check
 from planner.services.plans.saving import save_plan
 from planner.services.releases import release_plan
 from tests.support.projects import plans_of

@@ -3,8 +3,8 @@
 import pytest
 
 from planner.engine.core.paths import names_in
-from planner.rules import check
-from planner.rules.finding_parts import parts_of
+from planner.engine.rules import check
+from planner.engine.rules.finding_parts import parts_of
 from tests.support.running import running_cluster
 from tests.web.wizard.pages import open_step
 

@@ -2,8 +2,8 @@
 
 import pytest
 
+from planner.engine.rules import check
 from planner.models import Move
-from planner.rules import check
 from tests.support.stored import now
 from tests.web.requirements.test_import_vms import bring_in
 from tests.web.wizard.pages import EXPORT, Page, a_file, browser_of, open_step

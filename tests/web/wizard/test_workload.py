@@ -10,9 +10,9 @@ from planner.designer.quick_start import quick_start
 from planner.engine import plan_json
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.limits import MAX_VMS, MAX_VOLUMES
+from planner.engine.rules import check
 from planner.engine.schema import CapacityPolicy, Vm, VmDisk
 from planner.models import Plan as PlanRow
-from planner.rules import check
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.pages import form_data, tab_url
 from tests.support.stored import now

@@ -25,8 +25,8 @@ from planner.engine.core.host_ports import vm_switches
 from planner.engine.core.labels import version_name
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.vm_origins import has_only_physical, migrated_rows, rows_of
+from planner.engine.rules.checks.vms.vms import is_too_old_for_generation_2
 from planner.engine.schema import Vm
-from planner.rules.checks.vms.vms import is_too_old_for_generation_2
 from planner.vm_moves.choices import has_foreign_disks, wanted_methods
 
 SOURCE_VLAN = (

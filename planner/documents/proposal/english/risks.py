@@ -4,7 +4,7 @@ from planner.documents.proposal.english.change_effects import CHANGES
 from planner.documents.proposal.english.words import count_with_noun, sentence
 from planner.documents.proposal.facts import Facts
 from planner.engine.core.formatting import and_list
-from planner.rules import Level
+from planner.engine.rules import Level
 
 SLOWER = "VMs may run more slowly while a server is down"
 # What a risk means for the client, and the IDs of the rules that report it.

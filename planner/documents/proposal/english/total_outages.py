@@ -13,7 +13,7 @@ from planner.documents.proposal.proposal import Proposal
 from planner.engine.analysis.failures.effects import OUTAGE
 from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
-from planner.rules.expected_outages import is_expected_outage
+from planner.engine.rules.expected_outages import is_expected_outage
 
 TITLE = "A single failure can stop all VMs"
 SECOND_CARD = "A second card for these connections would remove this risk"
