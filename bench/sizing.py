@@ -20,8 +20,8 @@ from statistics import median
 
 from bench.vm_import import build_rvtools_workbook, own_server, seconds as cpu_seconds
 from planner.engine.core.plan import Plan
+from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import CapacityPolicy, Storage
-from planner.importers.server_list import ServerOffer
 from planner.sizing.node_count import Workload
 from planner.sizing.prices import LICENSE_PRICES
 from planner.sizing.server_choice import compare_servers
@@ -90,7 +90,7 @@ def pages(exports: dict[int, Path]) -> Iterator[tuple[int, str, float]]:
     ``exports`` maps a VM count to the path of an RVTools workbook with that many VMs.
     """
     with own_server() as (web, user, team):
-        from planner.importers.vms.files import read_inventory
+        from planner.engine.importers.vms.files import read_inventory
         from planner.services.plans.saving import create_plan
         from tests.support.vm_imports import add_export
 

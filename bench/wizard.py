@@ -28,8 +28,8 @@ from planner.designer.questions.answers import default_answers
 from planner.designer.stages.vms import vm_row
 from planner.engine.core.baseline import start_change
 from planner.engine.core.plan import Plan
+from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import Vm
-from planner.importers.vms.files import read_inventory
 from planner.sizing.vms import imported_plan
 from tests.support.pages import form_data
 

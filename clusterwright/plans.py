@@ -37,7 +37,7 @@ def quick_start(answers: Mapping[str, Any], folder: FilePath | None = None) -> P
 
 def read(file: FilePath | bytes) -> Plan:
     """Read a plan from a JSON file or a build plan PDF, given as a path or as bytes."""
-    from planner.importers.plan_pdf import plan_from_pdf  # imported only when needed
+    from planner.engine.importers.plan_pdf import plan_from_pdf  # imported only when needed
     from planner.services.plans.wrong_file import wrong_file_message
 
     data = read_content(file)

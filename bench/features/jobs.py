@@ -13,7 +13,7 @@ from clusterwright import quick_start
 from planner.designer.answering import answers_of, change_answers
 from planner.engine import plan_json
 from planner.engine.core.plan import Plan
-from planner.importers.vms.files import read_inventory
+from planner.engine.importers.vms.files import read_inventory
 from planner.models import Plan as PlanRow, Team, User
 from planner.offers import offer_json
 from planner.offers.schema import Price

@@ -33,15 +33,15 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.health import without_health
 from planner.engine.core.plan import Plan
 from planner.engine.core.sections import TITLES
-from planner.engine.rules import Finding, Level, Report, check
-from planner.importers.cluster_report import (
+from planner.engine.importers.cluster_report import (
     ClusterReport,
     RemarkKind,
     lay_over,
     without_dangling,
 )
-from planner.importers.cluster_report.as_read import ClusterAsRead
-from planner.importers.cluster_report.hardware import hardware_register
+from planner.engine.importers.cluster_report.as_read import ClusterAsRead
+from planner.engine.importers.cluster_report.hardware import hardware_register
+from planner.engine.rules import Finding, Level, Report, check
 
 MAX_CHECKS = 50  # rule checks per comparison, one for each deviation that may cause a finding
 MAX_CHECKS_OF_MANY = 6  # for plans with many VMs, where a check is slow

@@ -34,9 +34,9 @@ from planner.engine.core.paths import interleaved_path, names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import member_name
 from planner.engine.core.vms import volumes_of
+from planner.engine.importers.cluster_report import Remark, RemarkKind, UnevenValue
 from planner.engine.rules import Level
 from planner.engine.schema import Interface, Nic, Node, Vm
-from planner.importers.cluster_report import Remark, RemarkKind, UnevenValue
 
 MAX_SINGLE_ITEMS = 20  # objects reported individually; more are combined into one line
 

@@ -13,7 +13,7 @@ from planner.as_built.history import with_history
 from planner.as_built.results import AsBuilt, ChangedValue
 from planner.engine import plan_json, sandbox
 from planner.engine.core.plan import Plan
-from planner.importers.cluster_report import (
+from planner.engine.importers.cluster_report import (
     ClusterReport,
     NotAClusterReportError,
     new_plan,

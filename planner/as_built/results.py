@@ -7,8 +7,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, fields
 from typing import Any
 
+from planner.engine.importers.cluster_report.hardware import HardwareItem
 from planner.engine.rules import Level
-from planner.importers.cluster_report.hardware import HardwareItem
 
 FORMAT = "cluster-deviations/1"
 NOT_VISIBLE = (

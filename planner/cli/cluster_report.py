@@ -22,15 +22,15 @@ from planner.cli.options import add_format_option
 from planner.engine import plan_json
 from planner.engine.core.formatting import LEVEL_WORDS
 from planner.engine.core.plan import Plan
-from planner.engine.schema.fields import normalize_date
-from planner.importers.cluster_report import (
+from planner.engine.importers.cluster_report import (
     ClusterReport,
     NotAClusterReportError,
     lay_over,
     new_plan,
     read_cluster_report,
 )
-from planner.importers.cluster_report.report import MAX_BYTES
+from planner.engine.importers.cluster_report.report import MAX_BYTES
+from planner.engine.schema.fields import normalize_date
 from planner.validation.draft_plan import MISSING, plan_from_validation_report
 from planner.validation.report_files.reader import NotAReportError, may_be_report
 

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 
 from planner.cli.files import UnusableError
 from planner.engine.core.units import conversion_factor
-from planner.importers.vms.column_meanings import (
+from planner.engine.importers.vms.column_meanings import (
     DISK_COUNT,
     DISK_NAMES,
     SIZES,
@@ -14,7 +14,7 @@ from planner.importers.vms.column_meanings import (
     WITH_UNIT,
     AssignedColumn,
 )
-from planner.importers.vms.inventory import Inventory
+from planner.engine.importers.vms.inventory import Inventory
 
 # The values of --column, each with its key in ``MEANINGS``.
 KEYS = {

@@ -33,8 +33,8 @@ from planner.engine.core.host_ports import card_text, is_direct
 from planner.engine.core.labels import choices
 from planner.engine.core.paths import part_at
 from planner.engine.core.plan import Plan
+from planner.engine.importers.build_workbook.layout import Cell, SheetLayout, cells_to_fill
 from planner.engine.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
-from planner.importers.build_workbook.layout import Cell, SheetLayout, cells_to_fill
 
 PORT_HEADS = (
     "Device",

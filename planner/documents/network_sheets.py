@@ -15,8 +15,8 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.name_ranges import name_ranges, natural_sorted
 from planner.engine.core.plan import Plan
 from planner.engine.core.traffic_classes import TrafficClasses, roce_nics, traffic_classes
+from planner.engine.importers.build_workbook.layout import Cell, SheetLayout
 from planner.engine.rules.queries.network import roce_file_server_ports
-from planner.importers.build_workbook.layout import Cell, SheetLayout
 
 MAX_RANGES = 6  # free ranges per subnet; the rest are counted
 

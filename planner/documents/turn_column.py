@@ -5,7 +5,7 @@ from dataclasses import replace
 from planner.engine.core.formatting import and_list
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
-from planner.importers.build_workbook.layout import Cell, SheetLayout
+from planner.engine.importers.build_workbook.layout import Cell, SheetLayout
 
 
 def with_turn_column(plan: Plan, layout: SheetLayout, *device_headers: str) -> SheetLayout:

@@ -7,8 +7,8 @@ from planner.documents.build_steps.vm_data import vm_names
 from planner.engine.core.labels import choices
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import split_by_volume, volumes_of
+from planner.engine.importers.build_workbook.layout import Cell, SheetLayout
 from planner.engine.schema import Vm
-from planner.importers.build_workbook.layout import Cell, SheetLayout
 
 
 def vm_sheets(plan: Plan) -> tuple[SheetLayout, ...]:

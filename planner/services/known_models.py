@@ -9,9 +9,9 @@ from planner.engine.core.formatting import pluralize, value_text
 from planner.engine.core.hardware import HardwareModel, model_name, model_of
 from planner.engine.core.labels import version_name
 from planner.engine.core.like_parts import LikeParts
+from planner.engine.importers.hardware_list import SLUGS
 from planner.engine.schema import Certification, Node
 from planner.engine.schema.fields import Version, same_name
-from planner.importers.hardware_list import SLUGS
 from planner.models import Node as NodeRow, Plan as PlanRow
 from planner.services.library import LibraryItem, Wanted, offer_hardware
 from planner.services.plans.stored_plan import stored_servers

@@ -3,9 +3,16 @@
 from planner.documents.register_sheets import editable_registers
 from planner.engine.core.client_names import same_client
 from planner.engine.core.plan import Plan
-from planner.importers.build_workbook.about_sheet import Origin, read_label_pattern, read_origin
-from planner.importers.build_workbook.entered_values import EnteredValues, read_entered_values
-from planner.importers.build_workbook.upload import read_workbook
+from planner.engine.importers.build_workbook.about_sheet import (
+    Origin,
+    read_label_pattern,
+    read_origin,
+)
+from planner.engine.importers.build_workbook.entered_values import (
+    EnteredValues,
+    read_entered_values,
+)
+from planner.engine.importers.build_workbook.upload import read_workbook
 from planner.models import Plan as PlanRow, Revision
 from planner.services.clients.client_change import client_at, present_revisions
 from planner.services.plans.revisions import revision_plan

@@ -9,10 +9,10 @@ from django.db.models import QuerySet
 from django.utils import timezone
 
 from planner.engine.core.formatting import pluralize
-from planner.importers.vms.column_meanings import AssignedColumn
-from planner.importers.vms.files import MissingColumnsError, NotAnExportError, read_inventory
-from planner.importers.vms.inventory import Inventory
-from planner.importers.vms.sheet_roles import SheetRole
+from planner.engine.importers.vms.column_meanings import AssignedColumn
+from planner.engine.importers.vms.files import MissingColumnsError, NotAnExportError, read_inventory
+from planner.engine.importers.vms.inventory import Inventory
+from planner.engine.importers.vms.sheet_roles import SheetRole
 from planner.models import Plan as PlanRow, Team, User, VmImport, VmImportJob, VmListColumns
 from planner.models.import_vms import ImportOrigin
 from planner.services import moves

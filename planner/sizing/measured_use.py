@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
-from planner.importers.vms.inventory import SourceVm
+from planner.engine.importers.vms.inventory import SourceVm
 from planner.sizing.vms import is_sized
 
 Basis = Literal["allocated", "average", "p95", "peak"]

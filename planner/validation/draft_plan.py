@@ -17,11 +17,11 @@ from planner.engine.core.known_hardware.processors import find_processor
 from planner.engine.core.labels import VERSION_WORDS
 from planner.engine.core.ownership import as_today
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.importers.cluster_report.model_names import plain_model, plain_processor
+from planner.engine.importers.cluster_report.nodes import DISK_BUSES, MEDIA, PROCESSORS
+from planner.engine.importers.cluster_report.platform import version_of_build
+from planner.engine.importers.cluster_report.reading import Part, find_by_name, free_name
 from planner.engine.schema.fields import Version, one_line
-from planner.importers.cluster_report.model_names import plain_model, plain_processor
-from planner.importers.cluster_report.nodes import DISK_BUSES, MEDIA, PROCESSORS
-from planner.importers.cluster_report.platform import version_of_build
-from planner.importers.cluster_report.reading import Part, find_by_name, free_name
 from planner.validation.report import ReportedNode, ValidationReport
 from planner.validation.report_files.reader import TOO_MUCH, read_in_child, report_and_sections
 from planner.validation.report_files.tables import Record, Tables, server_key

@@ -15,9 +15,9 @@ from typing import NamedTuple
 from planner.engine.analysis.waves import ORDER, MoveGroup
 from planner.engine.core.appliance_names import BACKUP, VMWARE_OWN
 from planner.engine.core.grouping import by_key
+from planner.engine.importers.application_list import ListedVm
+from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.schema import Application
-from planner.importers.application_list import ListedVm
-from planner.importers.vms.inventory import SourceVm
 
 MIN_PORT_GROUPS = 4  # a port group implies an application only if it has at most 1/4 of the VMs
 Unit = list[SourceVm]  # VMs that must migrate together

@@ -4,8 +4,8 @@ import re
 
 from planner.engine.core.appliance_names import BACKUP
 from planner.engine.core.guest_os import WINDOWS_10, WINDOWS_2012_R2, parse_guest_os
+from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.schema.migration import Method
-from planner.importers.vms.inventory import SourceVm
 from planner.vm_moves.choices import Platform
 from planner.vm_moves.methods import METHODS
 

@@ -14,9 +14,9 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults
 from planner.engine.core.renaming import remove_references
+from planner.engine.importers.server_list import ServerOffer
+from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.schema import Directory, Storage, Vm
-from planner.importers.server_list import ServerOffer
-from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.sizing.licenses import LicensePrices
 from planner.sizing.node_count import Workload
 from planner.sizing.server_choice import ServerChoice, ServerComparison, compare_servers

@@ -14,7 +14,7 @@ from fractions import Fraction
 
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.price_list import ListedPrice
-from planner.importers.vms.inventory import SourceHost
+from planner.engine.importers.vms.inventory import SourceHost
 from planner.sizing.licenses import exact, round_half_up
 from planner.sizing.prices import VMWARE, Price
 from planner.vmware.move_settings import CostSettings, Renewal

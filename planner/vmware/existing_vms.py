@@ -10,12 +10,12 @@ from planner.engine.core.plan import Plan, with_migration
 from planner.engine.core.references import reference_faults
 from planner.engine.core.renaming import remove_references
 from planner.engine.core.vm_origins import rows_of
+from planner.engine.importers.vms.import_history import ImportedVm
+from planner.engine.importers.vms.inventory import Inventory, SourceHost, SourceVm
+from planner.engine.importers.vms.merge import MergeResult, merge_inventory, vm_keys
+from planner.engine.importers.vms.old_hosts import without_vacated_hosts
+from planner.engine.importers.vms.selection import RUNNING, ImportChoices, exclusion_check
 from planner.engine.schema import Vm
-from planner.importers.vms.import_history import ImportedVm
-from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
-from planner.importers.vms.merge import MergeResult, merge_inventory, vm_keys
-from planner.importers.vms.old_hosts import without_vacated_hosts
-from planner.importers.vms.selection import RUNNING, ImportChoices, exclusion_check
 from planner.sizing.totals import rows_from_totals
 from planner.sizing.vms import POWERED_OFF
 from planner.vm_moves.appliances import retired_appliances, with_retired

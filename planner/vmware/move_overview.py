@@ -8,9 +8,9 @@ from planner.engine.analysis.capacity.owned_licenses import divide_licenses
 from planner.engine.core.plan import Plan
 from planner.engine.core.price_list import ListedPrice
 from planner.engine.core.vm_origins import rows_of
+from planner.engine.importers.server_list import ServerOffer
+from planner.engine.importers.vms.inventory import SourceHost, SourceVm
 from planner.engine.schema import Node, Processor, Storage
-from planner.importers.server_list import ServerOffer
-from planner.importers.vms.inventory import SourceHost, SourceVm
 from planner.sizing.alternatives import Alternative, SizedByUse, alternatives, sizes_by_use
 from planner.sizing.counted_vms import CountedVms
 from planner.sizing.licenses import LicensePrices

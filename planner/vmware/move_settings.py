@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from typing import Literal, get_args
 
+from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import Vm
-from planner.importers.server_list import ServerOffer
 from planner.sizing.measured_use import Basis
 from planner.sizing.node_count import USUAL_RATIOS, combined_ratio
 from planner.sizing.prices import Price

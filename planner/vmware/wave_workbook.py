@@ -11,7 +11,7 @@ from planner.engine.analysis.unnamed_vms import describe_vms, unnamed_vms
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import hours
 from planner.engine.core.plan import Plan
-from planner.importers.table_export import ExportTable, write_workbook
+from planner.engine.importers.table_export import ExportTable, write_workbook
 from planner.vm_moves.methods import METHODS
 from planner.vm_moves.obstacles import OBSTACLES, ObstacleLevel
 from planner.vmware.listed_waves import ListedWave, kept_host_notes, listed_waves, used_methods

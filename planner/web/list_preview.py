@@ -15,7 +15,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.datastructures import MultiValueDict
 
-from planner.importers.import_report import ImportReport
+from planner.engine.importers.import_report import ImportReport
 from planner.models import Plan as PlanRow
 from planner.web.rate_limits import PREVIEWED_FILE
 

@@ -8,8 +8,8 @@ from django.urls import reverse
 
 from planner.engine import plan_json
 from planner.engine.core.paths import with_value
+from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import Client
-from planner.importers.vms.files import read_inventory
 from planner.models import Action, Guest, Plan as PlanRow, Role
 from planner.services import approval, build_records, cluster_reports, moves, validation
 from planner.services.clients.client_choice import ClientChange

@@ -10,8 +10,8 @@ from django.utils import timezone
 
 import clusterwright
 from planner.engine.core.paths import with_value
+from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import MaintenanceWindow, OldHost, Processor, TaskEdit
-from planner.importers.vms.files import read_inventory
 from planner.services.offers.options import options_of
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan

@@ -7,8 +7,8 @@ import pytest
 
 from planner.as_built import OtherClusterError, compare_with_cluster, take_over, with_history
 from planner.engine.core.plan import at_least
+from planner.engine.importers.cluster_report import new_plan, read_cluster_report
 from planner.engine.plan_json import dumps, loads
-from planner.importers.cluster_report import new_plan, read_cluster_report
 from tests.designs import DESIGNS
 from tests.designs.windows_2019 import set_with_iscsi
 from tests.designs.windows_2025 import converged_direct_2025

@@ -5,7 +5,7 @@ from dataclasses import replace
 from planner.as_built import compare_with_cluster
 from planner.engine import plan_json
 from planner.engine.core.paths import find_part
-from planner.importers.cluster_report import new_plan
+from planner.engine.importers.cluster_report import new_plan
 from tests.support.builders import example
 from tests.support.cluster_reports import parsed, report_of
 

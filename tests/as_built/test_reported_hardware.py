@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.importers.cluster_report import new_plan
-from planner.importers.cluster_report.model_names import same_nic
+from planner.engine.importers.cluster_report import new_plan
+from planner.engine.importers.cluster_report.model_names import same_nic
 from tests.support.builders import example
 from tests.support.cluster_reports import differences, parsed, report_of, rows
 

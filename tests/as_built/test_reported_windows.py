@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.as_built import compare_with_cluster
+from planner.engine.importers.cluster_report import new_plan
 from planner.engine.schema import Drive, Site
-from planner.importers.cluster_report import new_plan
 from tests.support.builders import example
 from tests.support.cluster_reports import differences, parsed, report_of, rows
 

@@ -9,7 +9,7 @@ import pytest
 from planner.as_built import compare_with_cluster, take_over
 from planner.engine import plan_json
 from planner.engine.core.plan import at_least
-from planner.importers.cluster_report import read_cluster_report
+from planner.engine.importers.cluster_report import read_cluster_report
 from tests.designs import DESIGNS
 from tests.support.cluster_reports import report_of
 from tests.support.generated import count_cases

@@ -17,7 +17,7 @@ from planner.documents.build_steps.vm_data import TEST_VM, vm_names
 from planner.documents.cluster_report_script import NAME as SCRIPT
 from planner.documents.host_turns import first_node_names
 from planner.documents.wave_folder import wave_folder
-from planner.importers.cluster_report import read_cluster_report
+from planner.engine.importers.cluster_report import read_cluster_report
 from tests.build.hardware import server
 from tests.documents.build_steps.commands import commands_of
 

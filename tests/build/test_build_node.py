@@ -7,8 +7,8 @@ import pytest
 from planner.documents.build_progress import all_tasks
 from planner.documents.build_steps.script_files import BUILD_NODE
 from planner.engine.former_wording.released_titles import released_titles
+from planner.engine.importers.build_record import read_record
 from planner.engine.schema import OwnStep, OwnWork, StepNote
-from planner.importers.build_record import read_record
 from tests.build.kits import KITS
 
 FIRST, SECOND = "COMP1", "COMP2"  # of the kit "smb"

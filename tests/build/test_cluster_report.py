@@ -8,8 +8,8 @@ import pytest
 
 from planner.as_built import compare_with_cluster
 from planner.documents.cluster_report_script import report_script
+from planner.engine.importers.cluster_report import lay_over, new_plan
 from planner.engine.rules import check
-from planner.importers.cluster_report import lay_over, new_plan
 from tests.build.by_hand import CHANGES, is_command
 from tests.build.simulated_cluster import DOMAIN_CONTROLLER, Cluster
 from tests.support.builders import example

@@ -7,7 +7,7 @@ import pytest
 from django.template.loader import render_to_string
 from lxml import html
 
-from planner.importers.vms.files import read_inventory
+from planner.engine.importers.vms.files import read_inventory
 from planner.sizing.vms import imported_plan
 from tests.build.simulated_cluster import PWSH, SETTINGS, powershell
 

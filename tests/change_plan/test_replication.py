@@ -12,9 +12,9 @@ from planner.documents.change_steps import task_steps
 from planner.documents.content.document_info import Attempt
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.importers.cluster_report import new_plan
 from planner.engine.schema import RecoveryGroup
 from planner.engine.schema.health import Observation
-from planner.importers.cluster_report import new_plan
 from tests.change_plan.replacements import ANSWERS, waves_of
 from tests.change_plan.second_opinion import objections
 from tests.documents.change_steps.reading import actions, first_task, steps_of, text_of

@@ -13,9 +13,9 @@ from planner.designer.design import design
 from planner.designer.stages.vms import vm_row
 from planner.documents.open_questions import APPLIANCES, open_questions
 from planner.engine.core.plan import with_migration
+from planner.engine.importers.vms.inventory import PLAIN_LIST, Inventory
 from planner.engine.rules import check
 from planner.engine.schema import Application, VmSource
-from planner.importers.vms.inventory import PLAIN_LIST, Inventory
 from planner.sizing.counted_vms import count_vms
 from planner.vm_moves.appliances import with_confirmed, with_migrated, with_retired
 from planner.vm_moves.choices import choices_of

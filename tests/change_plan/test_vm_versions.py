@@ -11,7 +11,7 @@ from planner.designer.planned_changes import add_node
 from planner.documents.change_steps.procedures import procedure
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
-from planner.importers.cluster_report import new_plan
+from planner.engine.importers.cluster_report import new_plan
 from tests.change_plan.second_opinion import objections
 from tests.change_plan.test_new_cluster import old_cluster, replaced
 from tests.importers.test_cluster_report_health import VM, read

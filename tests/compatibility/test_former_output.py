@@ -1,7 +1,7 @@
 """Tests that JSON output still contains what version 1.0.0 reported."""
 
 from planner.cli.vms import vms_json
-from planner.importers.vms.files import read_inventory
+from planner.engine.importers.vms.files import read_inventory
 
 
 def test_vms_json_lists_ignored_columns_in_notes_and_inventory():

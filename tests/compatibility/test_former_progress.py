@@ -17,7 +17,7 @@ from planner.documents.chapters.build_record import build_record
 from planner.documents.content.document_info import Attempt
 from planner.engine import plan_json
 from planner.engine.former_wording.released_titles import key_of_released_title
-from planner.importers.build_record import read_record
+from planner.engine.importers.build_record import read_record
 from planner.services import build_records
 from planner.services.plans.saving import create_plan
 from tests.build.kits import KITS

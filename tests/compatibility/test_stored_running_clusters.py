@@ -12,9 +12,9 @@ from planner.engine.core.baseline import start_change
 from planner.engine.core.ownership import as_today
 from planner.engine.core.paths import with_value
 from planner.engine.core.pending_purchases import as_change, improved_in_place
+from planner.engine.importers.cluster_report.as_read import new_plan
+from planner.engine.importers.cluster_report.report import read_cluster_report
 from planner.engine.schema import Switch
-from planner.importers.cluster_report.as_read import new_plan
-from planner.importers.cluster_report.report import read_cluster_report
 from planner.offers.pieces import pieces
 from planner.offers.purchases import purchases
 from planner.recommendation import recommend

@@ -4,7 +4,7 @@ import pytest
 
 from planner.designer.questions.server_texts import server
 from planner.engine.core.processor_counts import processor_count
-from planner.importers.server_list import read_servers
+from planner.engine.importers.server_list import read_servers
 from planner.web.wizard.server_cells import COLUMNS, split_description
 
 KIT = "Intel Xeon-Gold 6248R (3.0GHz/24-core/205W) FIO Processor Kit for HPE ProLiant DL360 Gen10"

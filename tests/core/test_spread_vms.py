@@ -13,12 +13,12 @@ from planner.engine.analysis.failures import parse_components, simulate_failure
 from planner.engine.core.references import references_to
 from planner.engine.core.renaming import remove_references, rename_references
 from planner.engine.core.vms import split_by_volume, volumes_of
+from planner.engine.importers.cluster_report import read_cluster_report
+from planner.engine.importers.vms.inventory import Inventory, SourceDisk, SourceVm
+from planner.engine.importers.vms.merge import merge_inventory
+from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.rules import check
 from planner.engine.schema import VmDisk
-from planner.importers.cluster_report import read_cluster_report
-from planner.importers.vms.inventory import Inventory, SourceDisk, SourceVm
-from planner.importers.vms.merge import merge_inventory
-from planner.importers.vms.selection import ImportChoices
 from tests.support.builders import example
 from tests.support.cluster_reports import report_bytes
 

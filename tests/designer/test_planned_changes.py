@@ -23,8 +23,8 @@ from planner.engine.analysis.new_cluster import is_new_cluster
 from planner.engine.core.baseline import devices, existing_device, retired_devices, start_change
 from planner.engine.core.paths import PartIndex, replace_at, with_value
 from planner.engine.core.value_changes import changes
+from planner.engine.importers.cluster_report.as_read import new_plan
 from planner.engine.rules import Level, check
-from planner.importers.cluster_report.as_read import new_plan
 from tests.support.builders import example
 from tests.support.cluster_reports import parsed, report_of
 from tests.support.clusters import any_cluster, for_any_cluster, seeded

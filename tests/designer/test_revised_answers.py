@@ -11,8 +11,8 @@ from planner.designer.port_traffic import missing_traffic
 from planner.engine.core.baseline import existing_device, retired_devices, start_change
 from planner.engine.core.paths import with_value
 from planner.engine.core.value_changes import changes
+from planner.engine.importers.cluster_report.as_read import new_plan
 from planner.engine.rules import Level, check
-from planner.importers.cluster_report.as_read import new_plan
 from planner.offers.pieces import pieces
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.steps import BY_SLUG, WITH_QUESTIONS

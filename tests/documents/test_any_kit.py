@@ -10,8 +10,8 @@ from planner.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.documents.build_steps.script_folder import script_folder
 from planner.documents.register_sheets import editable_registers, registers
 from planner.engine.core.lifecycle import upgrade_obstacle
-from planner.importers.build_workbook.entered_values import read_entered_values
-from planner.importers.build_workbook.upload import NotABuildWorkbookError, UploadedSheet
+from planner.engine.importers.build_workbook.entered_values import read_entered_values
+from planner.engine.importers.build_workbook.upload import NotABuildWorkbookError, UploadedSheet
 from tests.support.any_plan import BENT, INVENTED, for_any
 
 SMALL = 1000  # VMs

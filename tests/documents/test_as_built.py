@@ -4,8 +4,8 @@ from planner.as_built import compare_with_cluster
 from planner.documents.build_plan import build_plan
 from planner.documents.content.document_info import DocumentInfo
 from planner.engine import plan_json
+from planner.engine.importers.cluster_report import read_cluster_report
 from planner.engine.rules import check
-from planner.importers.cluster_report import read_cluster_report
 from tests.as_built.test_comparison import without_witness
 from tests.designs.windows_2019 import set_with_iscsi
 from tests.support.cluster_reports import report_of

@@ -14,9 +14,9 @@ from planner.documents.chapters.storage_layout import storage_layout
 from planner.documents.chapters.vms import vms
 from planner.documents.chapters.wiring import wiring
 from planner.engine.analysis.failures.prerequisites import failure_prerequisites
+from planner.engine.importers.cluster_report import lay_over, new_plan, read_cluster_report
 from planner.engine.rules import check
 from planner.engine.schema import Storage
-from planner.importers.cluster_report import lay_over, new_plan, read_cluster_report
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
 from tests.support.cluster_reports import report_of

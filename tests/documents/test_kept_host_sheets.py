@@ -26,9 +26,9 @@ from planner.documents.register_sheets import acceptance_tests, editable_registe
 from planner.documents.registers import register_workbook
 from planner.engine.core.paths import with_value
 from planner.engine.core.project_dates import ProjectDates
+from planner.engine.importers.build_workbook.entered_values import read_entered_values
+from planner.engine.importers.build_workbook.upload import read_workbook
 from planner.engine.rules import check
-from planner.importers.build_workbook.entered_values import read_entered_values
-from planner.importers.build_workbook.upload import read_workbook
 from tests.documents.conftest import INFO
 from tests.documents.corpus import texts_of
 from tests.support.kept_hosts import one_kept_host, standalone_hosts, three_esxi_hosts

@@ -10,8 +10,8 @@ from planner.documents.content.blocks import Table
 from planner.documents.netbox.mapping import netbox_objects
 from planner.documents.prerequisites.network import network
 from planner.documents.prerequisites.switch_links import links_and_uplinks
+from planner.engine.importers.cluster_report import read_cluster_report
 from planner.engine.schema import NicTeam
-from planner.importers.cluster_report import read_cluster_report
 from planner.offers.pieces import pieces
 from tests.designs import DESIGNS
 from tests.support.builders import example

@@ -14,8 +14,8 @@ from planner.documents.chapters.sizing import sizing
 from planner.engine.analysis.capacity.memory import node_memory
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.core.formatting import number
+from planner.engine.importers.cluster_report import new_plan, read_cluster_report
 from planner.engine.rules import check
-from planner.importers.cluster_report import new_plan, read_cluster_report
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
 from tests.support.cluster_reports import report_of

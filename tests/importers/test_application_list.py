@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.importers.application_list import ListedVm, read_applications
-from planner.importers.hardware_list import FaultyListError
+from planner.engine.importers.application_list import ListedVm, read_applications
+from planner.engine.importers.hardware_list import FaultyListError
 
 
 def test_application_list_import_skips_vms_without_an_application():

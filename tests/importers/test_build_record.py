@@ -6,8 +6,8 @@ from datetime import UTC, datetime
 
 import pytest
 
-from planner.importers import build_record
-from planner.importers.build_record import NoRecordError, OtherFileError, read_record
+from planner.engine.importers import build_record
+from planner.engine.importers.build_record import NoRecordError, OtherFileError, read_record
 
 PLAN = "ab" * 32
 LINE = {

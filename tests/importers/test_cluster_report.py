@@ -8,13 +8,13 @@ import pytest
 
 from planner.as_built import OtherClusterError, compare_with_cluster
 from planner.engine import plan_json
-from planner.importers.cluster_report import (
+from planner.engine.importers.cluster_report import (
     NotAClusterReportError,
     lay_over,
     new_plan,
     read_cluster_report,
 )
-from planner.importers.cluster_report.report import MAX_BYTES, check_size_and_format
+from planner.engine.importers.cluster_report.report import MAX_BYTES, check_size_and_format
 from tests.designs.windows_2019 import set_with_iscsi
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support.cluster_reports import report_bytes, report_of

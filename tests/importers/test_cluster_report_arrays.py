@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.importers.cluster_report import lay_over, new_plan
+from planner.engine.importers.cluster_report import lay_over, new_plan
 from tests.support.cluster_reports import parsed
 from tests.support.health_reports import edited, healthy_report, risks
 

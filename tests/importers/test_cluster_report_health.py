@@ -9,8 +9,8 @@ from planner.as_built import compare_with_cluster
 from planner.as_built.history import with_history
 from planner.engine.analysis.failures.current_faults import already_down
 from planner.engine.core.baseline import start_change
+from planner.engine.importers.cluster_report import lay_over, new_plan
 from planner.engine.schema import Observation
-from planner.importers.cluster_report import lay_over, new_plan
 from tests.support.cluster_reports import GIB, parsed
 from tests.support.health_reports import EXAMPLES, edited, healthy_report, risks
 

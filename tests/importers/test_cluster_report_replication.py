@@ -6,9 +6,9 @@ import pytest
 
 from planner.as_built.comparison import compare_with_cluster
 from planner.engine.analysis.recovery import recovery_groups
+from planner.engine.importers.cluster_report import lay_over, new_plan
 from planner.engine.rules import check
 from planner.engine.schema import RecoveryGroup
-from planner.importers.cluster_report import lay_over, new_plan
 from tests.importers.test_cluster_report_roles import PLANNED, read
 from tests.support.cluster_reports import report_of
 

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.importers.cluster_report import lay_over, new_plan, read_cluster_report
 from planner.engine.schema import Vm
-from planner.importers.cluster_report import lay_over, new_plan, read_cluster_report
 from tests.support.builders import example
 from tests.support.cluster_reports import report_of
 

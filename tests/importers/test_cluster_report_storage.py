@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.importers.cluster_report import lay_over, new_plan, read_cluster_report
+from planner.engine.importers.cluster_report import lay_over, new_plan, read_cluster_report
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support.cluster_reports import differences, parsed, report_of
 

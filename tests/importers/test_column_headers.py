@@ -3,15 +3,15 @@
 import pytest
 
 from planner.engine.core.field_paths import leaves
-from planner.engine.schema import Vm
-from planner.importers.column_headers import (
+from planner.engine.importers.column_headers import (
     join_second_row,
     matching_option,
     plain_header,
     read_headers,
     split_unit,
 )
-from planner.importers.known_headers import SPELLINGS
+from planner.engine.importers.known_headers import SPELLINGS
+from planner.engine.schema import Vm
 
 
 def asked(line, part="Vm"):

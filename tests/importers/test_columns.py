@@ -8,16 +8,16 @@ from hypothesis import given, settings, strategies as st
 
 from planner.engine import plan_json, sandbox
 from planner.engine.core.renaming import canonical
+from planner.engine.importers import table_export
+from planner.engine.importers.columns import ColumnIndex
+from planner.engine.importers.known_headers import SPELLINGS
+from planner.engine.importers.left_out import TOTALS
+from planner.engine.importers.vms import rvtools
+from planner.engine.importers.vms.files import MissingColumnsError
+from planner.engine.importers.vms.merge import RowOutcome, merge_inventory
+from planner.engine.importers.vms.own_list import vm_table
+from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.schema import Vm, VmDisk, VmNic
-from planner.importers import table_export
-from planner.importers.columns import ColumnIndex
-from planner.importers.known_headers import SPELLINGS
-from planner.importers.left_out import TOTALS
-from planner.importers.vms import rvtools
-from planner.importers.vms.files import MissingColumnsError
-from planner.importers.vms.merge import RowOutcome, merge_inventory
-from planner.importers.vms.own_list import vm_table
-from planner.importers.vms.selection import ImportChoices
 from tests.importers.test_vm_exports import read
 from tests.support.builders import a_plan, a_volume, storage
 

@@ -6,8 +6,8 @@ import pytest
 
 import clusterwright
 from planner.change_plan.vm_versions import outdated_vms
-from planner.importers.vms.merge import merge_inventory
-from planner.importers.vms.selection import ImportChoices
+from planner.engine.importers.vms.merge import merge_inventory
+from planner.engine.importers.vms.selection import ImportChoices
 from tests.importers.test_vm_exports import read
 from tests.support.workbooks import workbook
 

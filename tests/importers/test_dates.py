@@ -5,7 +5,7 @@ import datetime
 import pytest
 from hypothesis import given, settings, strategies as st
 
-from planner.importers.dates import day_comes_first, read_date
+from planner.engine.importers.dates import day_comes_first, read_date
 
 FORMS = (
     "%Y-%m-%d",

@@ -2,8 +2,8 @@
 
 import pytest
 
+from planner.engine.importers.hardware_list import FaultyListError, read_hardware
 from planner.engine.schema import Certification
-from planner.importers.hardware_list import FaultyListError, read_hardware
 from tests.support.workbooks import workbook
 
 

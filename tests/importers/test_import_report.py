@@ -1,6 +1,6 @@
 from django.template.loader import render_to_string
 
-from planner.importers.import_report import (
+from planner.engine.importers.import_report import (
     ImportRemark,
     ImportReport,
     UsedColumn,

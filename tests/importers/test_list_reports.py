@@ -2,10 +2,10 @@
 
 import pytest
 
-from planner.importers.application_list import ListedVm, read_applications
-from planner.importers.hardware_list import FaultyListError, read_hardware
-from planner.importers.server_list import read_servers
-from planner.importers.text_tables import parse_pasted_cells, read_text_table
+from planner.engine.importers.application_list import ListedVm, read_applications
+from planner.engine.importers.hardware_list import FaultyListError, read_hardware
+from planner.engine.importers.server_list import read_servers
+from planner.engine.importers.text_tables import parse_pasted_cells, read_text_table
 from tests.support.workbooks import sheet, workbook
 
 SERVERS = "Name,Cores,Memory GB,Price\n"

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.importers.column_headers import split_unit
-from planner.importers.server_list import read_servers
+from planner.engine.importers.column_headers import split_unit
+from planner.engine.importers.server_list import read_servers
 from tests.importers.test_vm_archives import as_csv
 from tests.importers.test_vm_exports import read
 

@@ -2,12 +2,12 @@
 
 import pytest
 
-from planner.importers import error_messages
-from planner.importers.application_list import read_applications
-from planner.importers.cluster_report import read_cluster_report
-from planner.importers.hardware_list import FaultyListError, read_hardware
-from planner.importers.left_out import IS_TOTAL
-from planner.importers.server_list import read_servers
+from planner.engine.importers import error_messages
+from planner.engine.importers.application_list import read_applications
+from planner.engine.importers.cluster_report import read_cluster_report
+from planner.engine.importers.hardware_list import FaultyListError, read_hardware
+from planner.engine.importers.left_out import IS_TOTAL
+from planner.engine.importers.server_list import read_servers
 from planner.web.grid import lists
 from tests.importers.test_no_cell_is_lost import paste_into
 from tests.importers.test_vm_exports import VINFO, read, refusal, sizes

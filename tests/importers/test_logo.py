@@ -9,8 +9,8 @@ from PIL import Image
 
 from planner.engine import sandbox
 from planner.engine.core.branding import LOGO_MAX_BYTES
-from planner.importers import logo
-from planner.importers.logo import NotALogoError, logo_from_image
+from planner.engine.importers import logo
+from planner.engine.importers.logo import NotALogoError, logo_from_image
 
 RED, BLUE = (255, 0, 0), (0, 0, 255)
 

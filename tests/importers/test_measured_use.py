@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.importers.vms.inventory import SourceHost, SourceUse
+from planner.engine.importers.vms.inventory import SourceHost, SourceUse
 from tests.importers.test_rvtools_environment import table
 from tests.importers.test_vm_exports import read
 from tests.support.workbooks import workbook

@@ -14,12 +14,12 @@ from django.http import QueryDict
 
 from planner.engine import sandbox
 from planner.engine.core.faults import InputError
-from planner.importers.application_list import read_applications
-from planner.importers.hardware_list import read_hardware
-from planner.importers.import_report import column_name
-from planner.importers.server_list import read_servers
-from planner.importers.vms.physical_servers import read_physical_servers
-from planner.importers.vms.reader import inventory_as_json
+from planner.engine.importers.application_list import read_applications
+from planner.engine.importers.hardware_list import read_hardware
+from planner.engine.importers.import_report import column_name
+from planner.engine.importers.server_list import read_servers
+from planner.engine.importers.vms.physical_servers import read_physical_servers
+from planner.engine.importers.vms.reader import inventory_as_json
 from planner.web.grid import lists
 from planner.web.grid.paste import PasteTarget
 from planner.web.grid.pasted_rows import read_pasted

@@ -3,8 +3,14 @@
 Each entry in the list names the sheet or column that the check needs.
 """
 
-from planner.importers.vms.inventory import Inventory, SourceHost, SourceNic, SourceUse, SourceVm
-from planner.importers.vms.not_checked import NotChecked, not_checked
+from planner.engine.importers.vms.inventory import (
+    Inventory,
+    SourceHost,
+    SourceNic,
+    SourceUse,
+    SourceVm,
+)
+from planner.engine.importers.vms.not_checked import NotChecked, not_checked
 from tests.importers.test_vm_exports import read
 
 WEB = SourceVm(

@@ -5,8 +5,8 @@ import pikepdf
 import pytest
 
 from planner.engine import sandbox
-from planner.importers import plan_pdf
-from planner.importers.plan_pdf import MAX_BYTES, NotAPlanFile, plan_from_pdf
+from planner.engine.importers import plan_pdf
+from planner.engine.importers.plan_pdf import MAX_BYTES, NotAPlanFile, plan_from_pdf
 
 PLAN = '{"format": "cluster-plan/1", "title": "\u00dcber"}\n'
 

@@ -5,11 +5,11 @@ from statistics import fmean
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from planner.importers.quote_columns import find_columns
-from planner.importers.quote_currency import find_currency
-from planner.importers.quote_sheets import quote_in
-from planner.importers.quote_sums import read_rows
-from planner.importers.quotes import Quote
+from planner.engine.importers.quote_columns import find_columns
+from planner.engine.importers.quote_currency import find_currency
+from planner.engine.importers.quote_sheets import quote_in
+from planner.engine.importers.quote_sums import read_rows
+from planner.engine.importers.quotes import Quote
 from planner.web.proposal.quote_source import QuoteSourceForm
 from tests.importers.generated_quotes.printing import generate_quote
 from tests.importers.generated_quotes.reviewing import User

@@ -10,11 +10,18 @@ from planner.comparison import changes
 from planner.designer.quick_start import quick_start
 from planner.documents.register_sheets import editable_registers
 from planner.documents.registers import register_workbook
+from planner.engine.importers.build_workbook.about_sheet import (
+    Origin,
+    read_label_pattern,
+    read_origin,
+)
+from planner.engine.importers.build_workbook.entered_values import (
+    NO_MATCHING_SHEET,
+    read_entered_values,
+)
+from planner.engine.importers.build_workbook.plan_fields import put_values
+from planner.engine.importers.build_workbook.upload import NotABuildWorkbookError, read_workbook
 from planner.engine.schema import Cable
-from planner.importers.build_workbook.about_sheet import Origin, read_label_pattern, read_origin
-from planner.importers.build_workbook.entered_values import NO_MATCHING_SHEET, read_entered_values
-from planner.importers.build_workbook.plan_fields import put_values
-from planner.importers.build_workbook.upload import NotABuildWorkbookError, read_workbook
 from tests.designs import DESIGNS
 from tests.designs.windows_2022 import switchless_2022
 from tests.support.builders import a_nic, a_node, a_plan, an_hba, example

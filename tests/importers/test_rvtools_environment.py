@@ -4,7 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.importers.vms.inventory import SourceCluster, SourceDatastore, SourceHost, SourceUse
+from planner.engine.importers.vms.inventory import (
+    SourceCluster,
+    SourceDatastore,
+    SourceHost,
+    SourceUse,
+)
 from tests.importers.test_vm_exports import read
 from tests.support.workbooks import workbook
 

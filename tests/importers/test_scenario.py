@@ -9,8 +9,8 @@ from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
 from planner.engine import plan_json
 from planner.engine.core.plan_templates import for_other_clients
-from planner.importers.vms.merge import merge_inventory
-from planner.importers.vms.selection import ImportChoices
+from planner.engine.importers.vms.merge import merge_inventory
+from planner.engine.importers.vms.selection import ImportChoices
 from tests.importers.test_hypervtoolsx import SHEETS
 from tests.importers.test_vm_exports import read
 from tests.support.builders import a_plan, example

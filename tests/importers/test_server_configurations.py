@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.importers.hardware_list import FaultyListError
-from planner.importers.server_list import read_servers
+from planner.engine.importers.hardware_list import FaultyListError
+from planner.engine.importers.server_list import read_servers
 from planner.vmware.move_settings import MoveSettings
 from planner.web.move.forms import ServersForm
 

@@ -6,9 +6,9 @@ import pytest
 
 import clusterwright
 from planner.engine.core.vms import has_shared_disk
-from planner.importers.cluster_report import new_plan
-from planner.importers.vms.merge import merge_inventory
-from planner.importers.vms.selection import ImportChoices
+from planner.engine.importers.cluster_report import new_plan
+from planner.engine.importers.vms.merge import merge_inventory
+from planner.engine.importers.vms.selection import ImportChoices
 from planner.sizing.counted_vms import count_vms
 from planner.vm_moves.rows import planned_row, shared_files, used_gib
 from tests.importers.test_vm_exports import read

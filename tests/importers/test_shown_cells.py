@@ -5,7 +5,7 @@ import io
 import openpyxl
 import pytest
 
-from planner.importers.vms.workbook import read_sheets
+from planner.engine.importers.vms.workbook import read_sheets
 from tests.importers.test_vm_exports import VINFO, read
 from tests.support.workbooks import MAIN, workbook
 

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from planner.importers.vms import uploads
+from planner.engine.importers.vms import uploads
 from tests.importers.test_vm_archives import LIST, as_csv
 from tests.importers.test_vm_exports import VDISK, VINFO, read, refusal
 from tests.importers.test_vm_sheets import DISKS, HEADERS, HOSTS, VMS

@@ -5,10 +5,10 @@ import io
 
 import pytest
 
-from planner.importers import error_messages
-from planner.importers.sheets import read_tables
-from planner.importers.vms import workbook as limits
-from planner.importers.vms.archives import MAX_LISTS
+from planner.engine.importers import error_messages
+from planner.engine.importers.sheets import read_tables
+from planner.engine.importers.vms import workbook as limits
+from planner.engine.importers.vms.archives import MAX_LISTS
 from tests.importers.test_vm_exports import SAMPLES, VDISK, VINFO, read, refusal, sizes
 from tests.support.workbooks import packed, workbook
 

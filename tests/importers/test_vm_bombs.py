@@ -6,9 +6,9 @@ import subprocess
 import sys
 import zipfile
 
+from planner.engine.importers.vms.files import read_inventory
+from planner.engine.importers.vms.workbook import ENCRYPTED, OLE
 from planner.engine.sandbox import ROOT
-from planner.importers.vms.files import read_inventory
-from planner.importers.vms.workbook import ENCRYPTED, OLE
 from tests.support.workbooks import HEAD, MAIN, packed, sheet, workbook
 
 ROWS = [["VM", "Powerstate", "CPUs", "Memory"], ["WEB01", "poweredOn", 4, 8192]]
@@ -81,7 +81,7 @@ BOMBS = {
 READ = """
 import json, resource, sys, time
 from pathlib import Path
-from planner.importers.vms.files import NotAnExportError, read_inventory
+from planner.engine.importers.vms.files import NotAnExportError, read_inventory
 for file in sorted(Path(sys.argv[1]).iterdir()):
     data, started = file.read_bytes(), time.perf_counter()
     try:

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.importers.vms.column_meanings import SIZES, AssignedColumn
-from planner.importers.vms.files import MissingColumnsError
+from planner.engine.importers.vms.column_meanings import SIZES, AssignedColumn
+from planner.engine.importers.vms.files import MissingColumnsError
 from tests.importers.test_vm_exports import read, sizes
 from tests.support.workbooks import workbook
 

@@ -9,10 +9,10 @@ from unittest.mock import patch
 import pytest
 
 from planner.engine import sandbox
-from planner.importers import error_messages
-from planner.importers.vms import reader
-from planner.importers.vms.files import MissingColumnsError, read_inventory
-from planner.importers.vms.inventory import SourceDisk, SourceNic
+from planner.engine.importers import error_messages
+from planner.engine.importers.vms import reader
+from planner.engine.importers.vms.files import MissingColumnsError, read_inventory
+from planner.engine.importers.vms.inventory import SourceDisk, SourceNic
 from tests.support.workbooks import workbook
 
 SAMPLES = Path(__file__).parent.parent / "data" / "rvtools"

@@ -3,10 +3,10 @@
 import pytest
 
 from planner.engine import sandbox
-from planner.importers.left_out import IS_HEADER_ROW, IS_NAMELESS, IS_ONLY_A_NAME, IS_TOTAL
-from planner.importers.vms.merge import merge_inventory
-from planner.importers.vms.rvtools_vms import IS_SECONDARY
-from planner.importers.vms.selection import ImportChoices
+from planner.engine.importers.left_out import IS_HEADER_ROW, IS_NAMELESS, IS_ONLY_A_NAME, IS_TOTAL
+from planner.engine.importers.vms.merge import merge_inventory
+from planner.engine.importers.vms.rvtools_vms import IS_SECONDARY
+from planner.engine.importers.vms.selection import ImportChoices
 from tests.importers.test_vm_exports import read, sizes
 from tests.support.builders import a_plan
 from tests.support.workbooks import sheet, workbook

@@ -4,17 +4,17 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.schema import Storage, VirtualSwitch
-from planner.importers.vms.import_history import follow_renames
-from planner.importers.vms.inventory import (
+from planner.engine.importers.vms.import_history import follow_renames
+from planner.engine.importers.vms.inventory import (
     Inventory,
     SourceDisk,
     SourceNic,
     SourceRule,
     SourceVm,
 )
-from planner.importers.vms.merge import REMOVED, RowOutcome, merge_inventory
-from planner.importers.vms.selection import ImportChoices
+from planner.engine.importers.vms.merge import REMOVED, RowOutcome, merge_inventory
+from planner.engine.importers.vms.selection import ImportChoices
+from planner.engine.schema import Storage, VirtualSwitch
 from tests.support.builders import a_plan, a_vm, a_vm_disk, a_volume, storage
 
 DISK = SourceDisk("Hard disk 1", 80)

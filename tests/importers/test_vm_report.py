@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.importers.left_out import IS_TOTAL
+from planner.engine.importers.left_out import IS_TOTAL
 from tests.importers.test_hypervtoolsx import SHEETS
 from tests.importers.test_rvtools_environment import table
 from tests.importers.test_shown_cells import formatted

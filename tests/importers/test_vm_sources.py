@@ -13,12 +13,18 @@ from planner.engine.core.copies import copy_as
 from planner.engine.core.kept_hosts import existing_hosts
 from planner.engine.core.paths import change_part
 from planner.engine.core.plan_templates import for_other_clients, item_template
+from planner.engine.importers.vms.files import read_inventory
+from planner.engine.importers.vms.inventory import (
+    Inventory,
+    SourceDisk,
+    SourceHost,
+    SourceNic,
+    SourceVm,
+)
+from planner.engine.importers.vms.merge import merge_inventory
+from planner.engine.importers.vms.old_hosts import without_vacated_hosts
+from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.schema import MigrationChoices, OldHost, Processor, VmSource
-from planner.importers.vms.files import read_inventory
-from planner.importers.vms.inventory import Inventory, SourceDisk, SourceHost, SourceNic, SourceVm
-from planner.importers.vms.merge import merge_inventory
-from planner.importers.vms.old_hosts import without_vacated_hosts
-from planner.importers.vms.selection import ImportChoices
 from planner.vmware.existing_vms import without_other_vms
 from planner.vmware.split_migration import with_share_of_migration
 from tests.support.builders import a_plan, a_vm

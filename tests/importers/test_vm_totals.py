@@ -3,7 +3,7 @@
 import pytest
 
 from planner.cli.vms import vm_lines, vms_json
-from planner.importers.vms.column_meanings import SIZES, AssignedColumn
+from planner.engine.importers.vms.column_meanings import SIZES, AssignedColumn
 from tests.importers.test_vm_exports import read
 from tests.support.workbooks import workbook
 

@@ -7,7 +7,7 @@ import pytest
 import xlwt
 
 from planner.engine import sandbox
-from planner.importers.vms.workbook import read_sheets
+from planner.engine.importers.vms.workbook import read_sheets
 
 FORMATS = ["General", "0.0%", '"USD" #,##0', "[$$-1009]#,##0.00"]
 ROWS = [["Item", "Use", "Price", "Cost"], ["Server", 0.6, 6000, 12.5], ["GPU", 0.125, 4000, 3]]

@@ -13,10 +13,10 @@ from planner.designer.quick_start import quick_start
 from planner.documents.chapters.configuration import names_text
 from planner.engine.core import labels
 from planner.engine.core.field_paths import leaves
+from planner.engine.importers.vms import list_layout
+from planner.engine.importers.vms.column_meanings import MEANINGS
+from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import CapacityPolicy, Interface, Node, StorageArray, Switch
-from planner.importers.vms import list_layout
-from planner.importers.vms.column_meanings import MEANINGS
-from planner.importers.vms.files import read_inventory
 from planner.sizing.export_sizing import ExportSizing, NotMeasuredError
 from planner.web.forms.field_factory import FieldFactory
 from planner.web.wizard import summaries

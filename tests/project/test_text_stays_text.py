@@ -37,10 +37,10 @@ from planner.documents.pdf.typesetter import Typesetter
 from planner.documents.proposal.canvas import Canvas
 from planner.documents.word.writer import write_word
 from planner.engine import plan_json
+from planner.engine.importers.table_export import ExportTable, write_table
+from planner.engine.importers.text_tables import unescape_formula
 from planner.engine.schema import Client
 from planner.engine.schema.fields import one_line, printable_text
-from planner.importers.table_export import ExportTable, write_table
-from planner.importers.text_tables import unescape_formula
 from planner.paths import PACKAGE
 from planner.services import mail
 from planner.services.plans.saving import create_plan

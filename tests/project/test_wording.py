@@ -128,8 +128,8 @@ def texts_of_module(source):
 
 NOT_OURS = {  # headers and rows of imported lists, including former ones; Microsoft's test names
     "planner/engine/former_wording/grid_labels.py",
-    "planner/importers/known_headers.py",
-    "planner/importers/left_out.py",
+    "planner/engine/importers/known_headers.py",
+    "planner/engine/importers/left_out.py",
     "planner/validation/forecast/inventory_tests.py",
 }
 KEPT = {  # exact strings with a retired term, which must not change

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.designer.quick_start import quick_start
+from planner.engine.importers.cluster_report import new_plan
 from planner.engine.rules import check
-from planner.importers.cluster_report import new_plan
 from tests.support.cluster_reports import parsed
 from tests.support.health_reports import healthy_report
 

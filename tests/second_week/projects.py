@@ -8,10 +8,10 @@ from clusterwright import quick_start
 from planner.designer.design import design
 from planner.designer.planned_changes import replace_array, replace_servers, upgrade_windows
 from planner.engine.core.baseline import start_change
+from planner.engine.importers.vms.inventory import Inventory, SourceVm
+from planner.engine.importers.vms.merge import merge_inventory
+from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.schema import MigrationChoices
-from planner.importers.vms.inventory import Inventory, SourceVm
-from planner.importers.vms.merge import merge_inventory
-from planner.importers.vms.selection import ImportChoices
 from planner.services.plans.today import create_project
 from tests.support.clock import TODAY
 from tests.support.kept_hosts import one_kept_host

@@ -6,9 +6,9 @@ from importlib import import_module
 import pytest
 from django.apps import apps
 
-from planner.importers.vms.inventory import Inventory, SourceVm
-from planner.importers.vms.merge import merge_inventory
-from planner.importers.vms.selection import ImportChoices
+from planner.engine.importers.vms.inventory import Inventory, SourceVm
+from planner.engine.importers.vms.merge import merge_inventory
+from planner.engine.importers.vms.selection import ImportChoices
 from planner.models import Revision
 from planner.services import import_vms
 from planner.services.plans.saving import create_plan, save_plan

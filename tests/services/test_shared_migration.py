@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.engine.schema import (
     Application,
     ClosedDates,
@@ -12,7 +13,6 @@ from planner.engine.schema import (
     MigrationChoices,
     OwnWork,
 )
-from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.services.clusters import create_clusters
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan

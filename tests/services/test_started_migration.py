@@ -12,8 +12,8 @@ from planner.change_plan.new_cluster.fixed_waves import planned_waves, wave_cont
 from planner.designer.questions.identity import with_renamed_nodes
 from planner.documents.build_steps import steps
 from planner.engine.core.paths import with_value
+from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.schema import FixedWave, MigrationChoices, OwnWork, StepNote
-from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.models import StepRecord
 from planner.services.plans.saving import create_plan
 from planner.services.plans.wave_records import started_waves

@@ -6,7 +6,7 @@ from itertools import groupby
 import pytest
 from django.db import connection
 
-from planner.importers.vms.inventory import Inventory
+from planner.engine.importers.vms.inventory import Inventory
 from planner.models import ImportedVmValues, VmImport
 from planner.services import import_vms as vm_import
 from planner.services.plans import revision_storage, revisions, saving, searchable

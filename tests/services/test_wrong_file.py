@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from planner.engine.core.hardware import HardwareModel
+from planner.engine.importers.hardware_list import hardware_list
+from planner.engine.importers.table_export import write_table
 from planner.engine.schema import Nic
-from planner.importers.hardware_list import hardware_list
-from planner.importers.table_export import write_table
 from planner.services.plans import wrong_file
 from planner.services.plans.wrong_file import wrong_file_message
 from tests.support.builders import EXAMPLES

@@ -1,6 +1,6 @@
 """Tests for how changed assumptions affect the server choice, and for which VMs are counted."""
 
-from planner.importers.vms.inventory import Inventory, SourceUse, SourceVm
+from planner.engine.importers.vms.inventory import Inventory, SourceUse, SourceVm
 from planner.sizing.alternatives import alternatives
 from planner.sizing.counted_vms import CountedVms, count_vms
 from planner.sizing.node_count import Workload

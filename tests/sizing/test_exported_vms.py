@@ -4,8 +4,8 @@ import pytest
 
 from planner.designer.answering import derive
 from planner.designer.questions.question import AnswersError
+from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.rules import check
-from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.sizing.vms import imported_plan, unset_sizes
 from tests.sizing.answer_sets import THREE_NODES
 

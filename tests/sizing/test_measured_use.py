@@ -1,6 +1,6 @@
 """Tests for deriving the vCPU-to-core ratio from measured CPU usage."""
 
-from planner.importers.vms.inventory import SourceUse, SourceVm
+from planner.engine.importers.vms.inventory import SourceUse, SourceVm
 from planner.sizing.measured_use import measured_uses
 
 

@@ -11,8 +11,8 @@ import pytest
 
 from planner.designer.chosen_servers import Site, with_whole_plan
 from planner.engine.core.plan import Plan
+from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import CapacityPolicy, Storage
-from planner.importers.server_list import ServerOffer
 from planner.sizing.licenses import LicensePrices, licenses_by_placement
 from planner.sizing.node_count import (
     USUAL_RATIOS,

@@ -5,8 +5,8 @@ from dataclasses import replace
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
 from planner.engine.analysis.placement.site_loss import worst_site_loss
+from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import Site
-from planner.importers.server_list import ServerOffer
 from planner.sizing.node_count import Workload
 from planner.sizing.prices import LICENSE_PRICES
 from planner.sizing.restarts import restarts, with_servers

@@ -9,8 +9,8 @@ from planner.as_built import compare_with_cluster
 from planner.documents.build_steps.vm_data import PRIORITIES, vm_names
 from planner.engine.core.plan import at_least
 from planner.engine.core.vms import split_by_volume
+from planner.engine.importers.cluster_report import read_cluster_report
 from planner.engine.schema.fields import normalize_wwn
-from planner.importers.cluster_report import read_cluster_report
 
 GIB = 1 << 30
 BUILDS = {"2012r2": 9600, "2016": 14393, "2019": 17763, "2022": 20348, "2025": 26100}

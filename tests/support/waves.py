@@ -7,8 +7,8 @@ from django.urls import reverse
 
 from clusterwright import quick_start
 from planner.change_plan import change_plan
+from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.schema import MigrationChoices
-from planner.importers.vms.inventory import Inventory, SourceVm
 from planner.models.import_vms import ImportOrigin
 from planner.services.done_tasks import done_tasks
 from planner.services.vm_uploads import hold_inventory

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.engine.schema import Vm
-from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.vmware.clusters import (
     ClusterComparison,
     ClusterPart,

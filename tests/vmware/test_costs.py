@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.importers.vms.inventory import SourceHost
+from planner.engine.importers.vms.inventory import SourceHost
 from planner.offers.licenses import DESKTOPS
 from planner.offers.move_costs import (
     by_month,

@@ -6,9 +6,9 @@ from typing import get_args
 import pytest
 
 from planner.engine.analysis.waves import MoveRules
+from planner.engine.importers.vms.files import read_inventory
+from planner.engine.importers.vms.inventory import SourceDisk, SourceNic, SourceVm, Trait
 from planner.engine.schema import Application
-from planner.importers.vms.files import read_inventory
-from planner.importers.vms.inventory import SourceDisk, SourceNic, SourceVm, Trait
 from planner.services.former_moves.groups import propose_groups
 from planner.services.former_moves.packing import plan_waves
 from planner.services.moves import pack_inventory, unpack_inventory

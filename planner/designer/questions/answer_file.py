@@ -20,10 +20,10 @@ from planner.designer.questions.question import AnswersError
 from planner.designer.questions.server_texts import ServerEntry
 from planner.designer.stages.storage import POOL
 from planner.engine.core.formatting import plain_text
+from planner.engine.importers.import_report import ImportReport
+from planner.engine.importers.vms.files import MAX_BYTES, NotAnExportError, read_inventory
+from planner.engine.importers.vms.scenario import scenario_after_import
 from planner.engine.schema.fields import Version, normalize_line
-from planner.importers.import_report import ImportReport
-from planner.importers.vms.files import MAX_BYTES, NotAnExportError, read_inventory
-from planner.importers.vms.scenario import scenario_after_import
 from planner.sizing.vms import count_powered_off, imported_plan
 
 PARSERS = {question.key: question.parse for question in QUESTIONS.values() if question.parse}

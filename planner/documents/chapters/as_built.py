@@ -23,7 +23,7 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.guessed_hardware import SIZES, guessed_topics, has_guessed_layout
 from planner.engine.core.plan import Plan
 from planner.engine.core.unread_nodes import unread_nodes
-from planner.importers.cluster_report.hardware import HardwareItem
+from planner.engine.importers.cluster_report.hardware import HardwareItem
 
 NOT_COMPARED = "This version of the plan was not compared with the running cluster."
 AS_BUILT = "As built"

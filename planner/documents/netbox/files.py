@@ -13,8 +13,8 @@ from planner.documents.content.document import NO_BREAK
 from planner.documents.netbox.mapping import BASE_UNIT, netbox_objects
 from planner.documents.netbox.objects import KINDS, TAG_COLOR, Item, Value, slug
 from planner.engine.core.plan import Plan
-from planner.importers.table_export import csv_text
-from planner.importers.text_tables import escape_formula
+from planner.engine.importers.table_export import csv_text
+from planner.engine.importers.text_tables import escape_formula
 
 Row = dict[str, str]
 ZIP_TIMESTAMP = (1980, 1, 1, 0, 0, 0)  # fixed timestamp, so that the ZIP file is reproducible

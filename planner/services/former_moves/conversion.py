@@ -9,11 +9,11 @@ from planner.engine.analysis.waves import MIB_PER_GIB
 from planner.engine.core.maintenance_window import MAX_OPEN_MINUTES, MIN_HOURS, YEARS
 from planner.engine.core.plan import Plan
 from planner.engine.core.quantities import GB_PER_GIB
+from planner.engine.importers.vms.inventory import SourceVm
+from planner.engine.importers.vms.sources import with_sources
 from planner.engine.schema import MaintenanceWindow, MigrationChoices, VmSource
 from planner.engine.schema.migration import MAX_ROLLBACK_DAYS
 from planner.engine.schema.work import MAX_COPY_RATE, Weekday
-from planner.importers.vms.inventory import SourceVm
-from planner.importers.vms.sources import with_sources
 from planner.models import Plan as PlanRow
 from planner.offers.offer_json import InvalidOfferError
 from planner.offers.schema import Offer

@@ -12,8 +12,8 @@ from planner.engine.analysis.placement.model import instance_names
 from planner.engine.analysis.waves import VMS_IN_WAVE, Wave
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
-from planner.importers.vms.inventory import SourceVm
-from planner.importers.vms.scenario import is_from_hyper_v
+from planner.engine.importers.vms.inventory import SourceVm
+from planner.engine.importers.vms.scenario import is_from_hyper_v
 from planner.models import Plan as PlanRow
 from planner.offers.schedule import calendar, scale_migration, with_dates
 from planner.offers.schema import Offer

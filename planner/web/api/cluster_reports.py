@@ -11,7 +11,7 @@ from ninja.errors import HttpError
 
 from planner.as_built.process import RefusedReportError, plan_as_read
 from planner.engine import plan_json
-from planner.importers.cluster_report import NotAClusterReportError
+from planner.engine.importers.cluster_report import NotAClusterReportError
 from planner.models import Action, ClusterReport
 from planner.services import cluster_reports
 from planner.services.clients.client_change import since_client_change

@@ -9,10 +9,10 @@ from ninja.errors import HttpError
 from pydantic import Field
 
 from planner.comparison.changed_values import changed_values
-from planner.importers.build_workbook.plan_fields import put_values
-from planner.importers.build_workbook.upload import NotABuildWorkbookError
-from planner.importers.import_report import ImportReport
-from planner.importers.table_export import CONTENT_TYPES
+from planner.engine.importers.build_workbook.plan_fields import put_values
+from planner.engine.importers.build_workbook.upload import NotABuildWorkbookError
+from planner.engine.importers.import_report import ImportReport
+from planner.engine.importers.table_export import CONTENT_TYPES
 from planner.models import Action
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.saving import save_plan

@@ -10,9 +10,9 @@ from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.importers.application_list import MAX_NAMED, ApplicationList, ListedVm
+from planner.engine.importers.import_report import ImportRemark
 from planner.engine.schema import Application
-from planner.importers.application_list import MAX_NAMED, ApplicationList, ListedVm
-from planner.importers.import_report import ImportRemark
 from planner.models import Plan as PlanRow
 from planner.vm_moves.choices import choices_of
 from planner.vm_moves.groups import matches_any, merge_applications

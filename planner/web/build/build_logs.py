@@ -8,7 +8,7 @@ from django.contrib import messages
 from django.core.files.uploadedfile import UploadedFile
 
 from planner.engine.core.formatting import join_names, pluralize
-from planner.importers.build_record import (
+from planner.engine.importers.build_record import (
     MAX_BYTES,
     TOO_LARGE,
     BuildRecord,
@@ -16,7 +16,7 @@ from planner.importers.build_record import (
     OtherFileError,
     read_record,
 )
-from planner.importers.import_report import join_reports
+from planner.engine.importers.import_report import join_reports
 from planner.services import build_records
 from planner.services.build_records import KeptRecord, NoRoomError
 from planner.web.forms.upload_form import FilesField, FilesInput, UploadForm

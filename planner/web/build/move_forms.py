@@ -9,9 +9,9 @@ from django.http import QueryDict
 
 from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
+from planner.engine.importers.application_list import ApplicationList, read_applications
+from planner.engine.importers.hardware_list import FaultyListError
 from planner.engine.schema import Application
-from planner.importers.application_list import ApplicationList, read_applications
-from planner.importers.hardware_list import FaultyListError
 from planner.web.build.application_import import unmatched_names
 from planner.web.forms.upload_form import UploadForm
 from planner.web.move.forms import MAX_FAULTS, split_at_commas

@@ -7,7 +7,7 @@ from django.contrib import messages
 from django.http import HttpResponse
 from django.shortcuts import redirect
 
-from planner.importers.cluster_report import NotAClusterReportError, report as cluster_report
+from planner.engine.importers.cluster_report import NotAClusterReportError, report as cluster_report
 from planner.services import validation
 from planner.services.cluster_reports import store_cluster_report
 from planner.validation.report_files.reader import NotAReportError

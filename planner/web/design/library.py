@@ -19,7 +19,7 @@ from planner.engine.core.model_groups import ModelGroup, group_by_model, replace
 from planner.engine.core.name_series import numbered_copies
 from planner.engine.core.plan import Plan
 from planner.engine.core.plan_templates import add_items, apply_network_template
-from planner.importers.hardware_list import SLUGS
+from planner.engine.importers.hardware_list import SLUGS
 from planner.models import LibraryEntry
 from planner.services import library
 from planner.services.library import LibraryItem, Wanted

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from django.http import QueryDict
 
 from planner.engine.core.formatting import join_names, pluralize
-from planner.importers.list_rows import quote_row
-from planner.importers.text_tables import parse_pasted_cells
+from planner.engine.importers.list_rows import quote_row
+from planner.engine.importers.text_tables import parse_pasted_cells
 
 MAX_NAMED = 20  # skipped cells that a message quotes
 # The names of the matrix's inputs. The last two hold the network of a column and the node of a row.

@@ -8,8 +8,8 @@ from django import forms
 from django.http import QueryDict
 
 from planner.engine.core.plan import Plan
-from planner.importers.column_headers import NO, YES, matching_option
-from planner.importers.import_report import report_lines
+from planner.engine.importers.column_headers import NO, YES, matching_option
+from planner.engine.importers.import_report import report_lines
 from planner.web.forms.fields import NameList, ParsedField
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.grid import MAX_ROWS, Grid, GridRow

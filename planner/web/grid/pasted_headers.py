@@ -9,15 +9,15 @@ from dataclasses import replace
 from typing import Any
 
 from planner.engine.core.units import conversion_factor
-from planner.engine.schema import Requirement, Vm
-from planner.importers.column_headers import ColumnHeader, read_headers
-from planner.importers.columns import SourceTable
-from planner.importers.list_rows import (
+from planner.engine.importers.column_headers import ColumnHeader, read_headers
+from planner.engine.importers.columns import SourceTable
+from planner.engine.importers.list_rows import (
     looks_like_headers,
     quote_row,
 )
-from planner.importers.vms.column_meanings import DISK_COUNT, SIZES, TOGETHER
-from planner.importers.vms.list_columns import ListColumns
+from planner.engine.importers.vms.column_meanings import DISK_COUNT, SIZES, TOGETHER
+from planner.engine.importers.vms.list_columns import ListColumns
+from planner.engine.schema import Requirement, Vm
 from planner.web.grid.list_spec import ListSpec
 
 OWNER = "owner"  # the key of the column that names the node or array in a nested list

@@ -4,21 +4,21 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from planner.engine.schema import Vm
-from planner.importers.column_headers import ColumnHeader, join_second_row, read_headers
-from planner.importers.import_report import (
+from planner.engine.importers.column_headers import ColumnHeader, join_second_row, read_headers
+from planner.engine.importers.import_report import (
     ImportRemark,
     ImportReport,
     column_report,
 )
-from planner.importers.left_out import reasons_left_out
-from planner.importers.list_rows import (
+from planner.engine.importers.left_out import reasons_left_out
+from planner.engine.importers.list_rows import (
     looks_like_headers,
     quote_row,
     row_label,
     title_note,
 )
-from planner.importers.text_tables import parse_pasted_cells
+from planner.engine.importers.text_tables import parse_pasted_cells
+from planner.engine.schema import Vm
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.pasted_headers import (
     OWNER,

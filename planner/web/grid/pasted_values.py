@@ -15,14 +15,14 @@ from planner.engine.core.amounts import (
     Values,
     unambiguous_text,
 )
-from planner.importers.column_headers import ColumnHeader
-from planner.importers.dates import day_comes_first, read_date
-from planner.importers.list_rows import (
+from planner.engine.importers.column_headers import ColumnHeader
+from planner.engine.importers.dates import day_comes_first, read_date
+from planner.engine.importers.list_rows import (
     estimate_note,
     unit_notes,
 )
-from planner.importers.vms import platform_values
-from planner.importers.vms.column_meanings import SIZES
+from planner.engine.importers.vms import platform_values
+from planner.engine.importers.vms.column_meanings import SIZES
 
 
 @dataclass(frozen=True, slots=True)

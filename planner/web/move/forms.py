@@ -16,12 +16,12 @@ from planner.engine.core.formatting import pluralize
 from planner.engine.core.labels import choices
 from planner.engine.core.plan import Plan
 from planner.engine.core.quantities import VCPUS_PER_CORE, Percentage
+from planner.engine.importers.hardware_list import FaultyListError
+from planner.engine.importers.import_report import ImportReport
+from planner.engine.importers.server_list import COLUMNS, ServerOffer, read_servers
+from planner.engine.importers.table_export import csv_text
+from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.schema import CapacityPolicy
-from planner.importers.hardware_list import FaultyListError
-from planner.importers.import_report import ImportReport
-from planner.importers.server_list import COLUMNS, ServerOffer, read_servers
-from planner.importers.table_export import csv_text
-from planner.importers.vms.inventory import SourceVm
 from planner.sizing.measured_use import BASES, measured_uses
 from planner.sizing.node_count import USUAL_RATIOS
 from planner.sizing.prices import DATACENTER, STANDARD, Price

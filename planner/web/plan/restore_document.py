@@ -13,7 +13,7 @@ from django.views.decorators.http import require_http_methods
 from planner.comparison.changed_values import changed_values
 from planner.engine import plan_json
 from planner.engine.core.plan import Plan
-from planner.importers.plan_pdf import NotAPlanFile, plan_from_pdf
+from planner.engine.importers.plan_pdf import NotAPlanFile, plan_from_pdf
 from planner.models import Action
 from planner.services.clients.client_change import without_former_client
 from planner.services.clients.client_choice import CHOICES

@@ -12,8 +12,8 @@ from django.views.decorators.http import require_http_methods, require_safe
 from planner.as_built.process import RefusedReportError, plan_as_read
 from planner.documents.cluster_report_script import report_script
 from planner.engine.core.plan import Plan
-from planner.importers.cluster_report import NotAClusterReportError, check_size_and_format
-from planner.importers.cluster_report.report import MAX_BYTES, TOO_LARGE
+from planner.engine.importers.cluster_report import NotAClusterReportError, check_size_and_format
+from planner.engine.importers.cluster_report.report import MAX_BYTES, TOO_LARGE
 from planner.models import Team
 from planner.services.cluster_reports import store_cluster_report
 from planner.services.plans.today import create_project

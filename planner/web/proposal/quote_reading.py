@@ -8,11 +8,11 @@ from django.forms import BoundField
 from django.http import QueryDict
 
 from planner.engine.core.formatting import and_list, join_names, number
-from planner.importers.quote_columns import find_columns
-from planner.importers.quote_currency import QuoteCurrency, find_currency
-from planner.importers.quote_discounts import unused_columns
-from planner.importers.quote_sums import Doubt, read_rows, unexplained_total
-from planner.importers.quotes import Columns, Quote, QuoteRow
+from planner.engine.importers.quote_columns import find_columns
+from planner.engine.importers.quote_currency import QuoteCurrency, find_currency
+from planner.engine.importers.quote_discounts import unused_columns
+from planner.engine.importers.quote_sums import Doubt, read_rows, unexplained_total
+from planner.engine.importers.quotes import Columns, Quote, QuoteRow
 
 COLUMN_LABELS = {
     "column-name": "Description",

@@ -6,11 +6,11 @@ from django import forms
 from django.core.exceptions import ValidationError
 from django.core.files.uploadedfile import UploadedFile
 
+from planner.engine.importers.quote_sheets import quote_in
+from planner.engine.importers.quotes import Quote, SheetDetails
+from planner.engine.importers.table_export import csv_text
+from planner.engine.importers.text_tables import parse_pasted_cells
 from planner.engine.plan_json import adapter
-from planner.importers.quote_sheets import quote_in
-from planner.importers.quotes import Quote, SheetDetails
-from planner.importers.table_export import csv_text
-from planner.importers.text_tables import parse_pasted_cells
 from planner.web.grid.row_paste import read_uploaded_sheets
 
 NO_PDF = (

@@ -12,8 +12,8 @@ from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.labels import version_name
-from planner.importers.vms.inventory import SourceVm
-from planner.importers.vms.not_checked import not_checked
+from planner.engine.importers.vms.inventory import SourceVm
+from planner.engine.importers.vms.not_checked import not_checked
 from planner.services.import_vms import add_physical_servers, count_vms
 from planner.services.move_overview import is_from_vmware
 from planner.services.moves import StoredMove, change_settings, stored_move

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from planner.engine.core.formatting import and_list
-from planner.importers.vms.inventory import SourceHost
+from planner.engine.importers.vms.inventory import SourceHost
 from planner.vmware.costs import cores_billed
 
 ALL_HOSTS = "All"

@@ -6,8 +6,8 @@ from typing import Any
 
 from django import forms
 
-from planner.importers.column_headers import SEVERAL_COLUMNS
-from planner.importers.vms.column_meanings import (
+from planner.engine.importers.column_headers import SEVERAL_COLUMNS
+from planner.engine.importers.vms.column_meanings import (
     MEANINGS,
     SIZE_KEYS,
     UNITS,
@@ -16,7 +16,7 @@ from planner.importers.vms.column_meanings import (
     ColumnPreview,
     ListPreview,
 )
-from planner.importers.vms.inventory import Inventory
+from planner.engine.importers.vms.inventory import Inventory
 
 COMMON = ("name", "vcpus", "memory_gib", "disks.size_gib", "guest_os", "power", "cluster")
 OTHER = sorted(MEANINGS.keys() - COMMON, key=lambda key: MEANINGS[key].casefold())

@@ -10,14 +10,18 @@ from django.http import HttpRequest, QueryDict
 
 from planner.engine.core.limits import MAX_VMS
 from planner.engine.core.plan import Plan
-from planner.importers.vms.files import (
+from planner.engine.importers.vms.files import (
     MAX_BYTES,
     NotAnExportError,
     size_error,
 )
-from planner.importers.vms.inventory import Inventory, SourceRule
-from planner.importers.vms.physical_servers import HEADERS, PhysicalList, read_physical_servers
-from planner.importers.vms.selection import LEFT_OUT, POWER, ImportChoices, exclusion_check
+from planner.engine.importers.vms.inventory import Inventory, SourceRule
+from planner.engine.importers.vms.physical_servers import (
+    HEADERS,
+    PhysicalList,
+    read_physical_servers,
+)
+from planner.engine.importers.vms.selection import LEFT_OUT, POWER, ImportChoices, exclusion_check
 from planner.vmware.existing_vms import CountRules
 from planner.web.forms.upload_form import FilesField, FilesInput, UploadForm
 from planner.web.list_preview import posted_files

@@ -13,11 +13,11 @@ from planner.comparison.changes import changes
 from planner.engine.core.formatting import NARROW, gib, number, storage_size, value_text
 from planner.engine.core.labels import label
 from planner.engine.core.plan import Plan
+from planner.engine.importers.vms.inventory import SourceVm
+from planner.engine.importers.vms.matching import KeptValue
+from planner.engine.importers.vms.merge import ImportRow, MergeResult, RowOutcome
+from planner.engine.importers.vms.selection import POWER
 from planner.engine.schema import Vm
-from planner.importers.vms.inventory import SourceVm
-from planner.importers.vms.matching import KeptValue
-from planner.importers.vms.merge import ImportRow, MergeResult, RowOutcome
-from planner.importers.vms.selection import POWER
 from planner.sizing.vms import is_sized
 
 LINES_PER_PAGE = 40

@@ -7,8 +7,8 @@ from typing import Any
 from django import forms
 
 from planner.engine.core.formatting import join_names
-from planner.importers.vms.inventory import Inventory
-from planner.importers.vms.sheet_roles import VM_ROLES, SheetPreview, SheetRole
+from planner.engine.importers.vms.inventory import Inventory
+from planner.engine.importers.vms.sheet_roles import VM_ROLES, SheetPreview, SheetRole
 
 MAX_NAMES = 60
 ROLES: dict[SheetRole, str] = {

@@ -6,9 +6,9 @@ from django.urls import reverse
 
 from planner.engine.core.formatting import number, pluralize
 from planner.engine.core.plan import Plan
-from planner.importers.import_report import ImportRemark
-from planner.importers.vms.inventory import SourceVm
-from planner.importers.vms.physical_servers import PhysicalList, physical_servers
+from planner.engine.importers.import_report import ImportRemark
+from planner.engine.importers.vms.inventory import SourceVm
+from planner.engine.importers.vms.physical_servers import PhysicalList, physical_servers
 from planner.models import Plan as PlanRow
 from planner.services.moves import stored_move
 from planner.sizing.totals import rows_from_totals

@@ -24,8 +24,8 @@ from planner.engine.core.money import (
 )
 from planner.engine.core.price_list import KINDS, ListedPrice
 from planner.engine.core.quantities import SERVER_CORES, SERVER_MEMORY
-from planner.importers.dates import read_date
-from planner.importers.table_export import CONTENT_TYPES, ExportTable, write_table
+from planner.engine.importers.dates import read_date
+from planner.engine.importers.table_export import CONTENT_TYPES, ExportTable, write_table
 from planner.models import ALLOWED, Action, Team
 from planner.services import prices
 from planner.sizing.prices import DAYS_CURRENT

@@ -3,7 +3,7 @@
 import random
 from dataclasses import dataclass, field
 
-from planner.importers.vms.workbook import Sheet
+from planner.engine.importers.vms.workbook import Sheet
 from tests.importers.generated_quotes import currencies, layouts
 from tests.importers.generated_quotes.contents import Contents, Item, Seller
 from tests.importers.generated_quotes.layouts import pick

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import MaintenanceWindow, MigrationChoices, OwnWork, Vm, VmDisk
-from planner.importers.vms.files import read_inventory
 from planner.offers.schedule import calendar
 from planner.offers.schema import Offer
 from planner.services.documents.exports import export_key

@@ -9,9 +9,9 @@ from planner.change_plan import change_plan
 from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
 from planner.engine.core.ownership import existing_server
 from planner.engine.core.plan import Plan
+from planner.engine.importers.server_list import ServerOffer
+from planner.engine.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.engine.schema import Client
-from planner.importers.server_list import ServerOffer
-from planner.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.models import Plan as PlanRow
 from planner.services.import_vms import count_vms
 from planner.services.moves import change_settings, stored_move

@@ -7,9 +7,9 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner.engine.core.price_list import ListedPrice
+from planner.engine.importers.server_list import ServerOffer
+from planner.engine.importers.vms.inventory import Inventory, SourceUse, SourceVm
 from planner.engine.rules import check
-from planner.importers.server_list import ServerOffer
-from planner.importers.vms.inventory import Inventory, SourceUse, SourceVm
 from planner.models import ListPrice, Plan as PlanRow
 from planner.services.moves import change_settings, stored_move
 from planner.services.plans.saving import create_plan

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from django.urls import reverse
 
-from planner.importers.vms.files import read_inventory
+from planner.engine.importers.vms.files import read_inventory
 from planner.services.move_overview import move_overview
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.first_offer import create_first_offer

@@ -8,8 +8,8 @@ from django.urls import reverse
 from planner.designer.design import design
 from planner.designer.quick_start import quick_start
 from planner.engine.analysis.connections.direct_cables import direct_partners
+from planner.engine.importers.text_tables import parse_pasted_cells
 from planner.engine.schema import Nic, Site, Storage, Vm, VmDisk, Volume
-from planner.importers.text_tables import parse_pasted_cells
 from planner.services.plans.saving import create_plan
 from planner.web.grid.grid import MAX_ROWS
 from planner.web.grid.grid_cells import find_usual_value

@@ -6,7 +6,7 @@ import pytest
 from django.urls import reverse
 
 from planner.designer.quick_start import quick_start
-from planner.importers.vms.files import read_inventory
+from planner.engine.importers.vms.files import read_inventory
 from planner.services.moves import change_settings
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.saving import create_plan

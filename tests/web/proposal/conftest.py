@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.importers.vms.files import read_inventory
+from planner.engine.importers.vms.files import read_inventory
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan, example

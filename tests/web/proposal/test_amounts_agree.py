@@ -24,7 +24,7 @@ from planner.documents.pdf.child import typesetter
 from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.proposal.preparation import document, prepare, price_workbook
 from planner.documents.word.writer import write_word
-from planner.importers.vms.files import read_inventory
+from planner.engine.importers.vms.files import read_inventory
 from planner.offers import offer_json
 from planner.offers.bill_of_materials import bill_of_materials
 from planner.offers.margin import cost_key, margin, marked_up, markup_key

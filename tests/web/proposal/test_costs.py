@@ -9,8 +9,8 @@ from lxml import html
 
 from planner.engine import plan_json
 from planner.engine.core.price_list import ListedPrice
-from planner.importers.vms.files import read_inventory
-from planner.importers.vms.inventory import SourceHost
+from planner.engine.importers.vms.files import read_inventory
+from planner.engine.importers.vms.inventory import SourceHost
 from planner.offers.move_costs import OFFERED
 from planner.offers.prices import total
 from planner.services.moves import change_settings

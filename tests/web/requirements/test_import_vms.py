@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from planner import models
 from planner.engine.core.limits import MAX_VMS
-from planner.importers.vms.inventory import Inventory, SourceDisk, SourceNic, SourceVm
+from planner.engine.importers.vms.inventory import Inventory, SourceDisk, SourceNic, SourceVm
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.vm_uploads import delete_old_imports, hold_inventory

@@ -6,8 +6,8 @@ import pytest
 
 from clusterwright import quick_start
 from planner.engine.core.paths import change_part
+from planner.engine.importers.vms.physical_servers import read_physical_servers
 from planner.engine.schema import VmSource
-from planner.importers.vms.physical_servers import read_physical_servers
 from planner.services.import_vms import add_physical_servers
 from planner.services.plans.saving import create_plan
 from planner.services.sharing import create_link

@@ -9,7 +9,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
-from planner.importers.plan_pdf import MAX_BYTES
+from planner.engine.importers.plan_pdf import MAX_BYTES
 from planner.services import jobs
 from planner.services.documents import exports, verification
 from planner.services.documents.exports import ExportOptions

@@ -8,9 +8,9 @@ from planner.documents.printing import build_plan_document
 from planner.engine.core.baseline import start_change
 from planner.engine.core.health import was_found_healthy, without_health
 from planner.engine.core.paths import with_value
+from planner.engine.importers.cluster_report import new_plan
 from planner.engine.rules import check
 from planner.engine.schema import Witness
-from planner.importers.cluster_report import new_plan
 from planner.services.build_records import mark_tasks_complete
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.today import become_today, plan_change

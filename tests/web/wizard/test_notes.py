@@ -6,8 +6,8 @@ from planner.designer.quick_start import quick_start
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.basis import exclusions
 from planner.documents.proposal.preparation import prepare
-from planner.importers.vms.files import read_inventory
-from planner.importers.vms.merge import MergeResult
+from planner.engine.importers.vms.files import read_inventory
+from planner.engine.importers.vms.merge import MergeResult
 from planner.offers.schema import Offer, Option
 from planner.vmware.existing_vms import CountRules, with_counted_vms, with_powered_off
 from planner.web.wizard.storage_need import describe_need
