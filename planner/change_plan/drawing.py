@@ -3,11 +3,11 @@
 from dataclasses import replace
 
 from planner.change_plan.model import Task
-from planner.diagrams.cluster.maintenance import maintenance_state
-from planner.diagrams.cluster.options import DrawingOptions, Pin
 from planner.engine.core.baseline import DEVICE_LISTS, devices
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.diagrams.cluster.maintenance import maintenance_state
+from planner.engine.diagrams.cluster.options import DrawingOptions, Pin
 
 
 def task_drawing(task: Task) -> tuple[Plan, DrawingOptions]:

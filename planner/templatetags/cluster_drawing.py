@@ -9,13 +9,13 @@ from django import template
 
 from planner.change_plan import Task
 from planner.change_plan.kept_hosts.drawing import sides_drawing
-from planner.diagrams.cluster import Drawing, DrawingOptions, draw_cluster, page_svg
-from planner.diagrams.cluster.old_hosts import draw_old_hosts
-from planner.diagrams.cluster.options import Pin
-from planner.diagrams.cluster.svg import key_symbol_svg
-from planner.diagrams.cluster.today_and_afterward import draw_today_and_afterward
-from planner.diagrams.cluster.widths import format_of
 from planner.engine.core.plan import Plan
+from planner.engine.diagrams.cluster import Drawing, DrawingOptions, draw_cluster, page_svg
+from planner.engine.diagrams.cluster.old_hosts import draw_old_hosts
+from planner.engine.diagrams.cluster.options import Pin
+from planner.engine.diagrams.cluster.svg import key_symbol_svg
+from planner.engine.diagrams.cluster.today_and_afterward import draw_today_and_afterward
+from planner.engine.diagrams.cluster.widths import format_of
 
 register = template.Library()
 

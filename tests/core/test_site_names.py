@@ -7,7 +7,6 @@ from itertools import count
 import pytest
 
 from clusterwright import fail
-from planner.diagrams.cluster import DrawingOptions, draw_cluster, standalone_svg
 from planner.documents.build_plan import build_plan
 from planner.documents.netbox.mapping import netbox_objects
 from planner.engine import plan_json
@@ -18,6 +17,7 @@ from planner.engine.analysis.preferred_site import preferred_site
 from planner.engine.analysis.quorum.sites import site_topology
 from planner.engine.core.references import reference_faults
 from planner.engine.core.renaming import canonical
+from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, standalone_svg
 from planner.engine.rules import RULES, check
 from planner.engine.rules.queries.network import highest_weights
 from planner.engine.schema import SiteLink

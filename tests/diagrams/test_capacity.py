@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.diagrams.capacity import NARROW, WIDE, capacity_diagram
-from planner.diagrams.text import width_of
+from planner.engine.diagrams.capacity import NARROW, WIDE, capacity_diagram
+from planner.engine.diagrams.text import width_of
 from planner.engine.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm
 

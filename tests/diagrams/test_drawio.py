@@ -7,14 +7,14 @@ from xml.etree import ElementTree
 import pytest
 from django.urls import reverse
 
-from planner.diagrams.cluster import draw_cluster, standalone_svg
-from planner.diagrams.drawio import drawio_file
-from planner.diagrams.ethernet import ethernet_diagram
-from planner.diagrams.host import host_diagram
-from planner.diagrams.network import network_diagram
-from planner.diagrams.storage import storage_diagram
-from planner.diagrams.svg import EDGE
 from planner.engine.core.similar_nodes import group_similar_nodes
+from planner.engine.diagrams.cluster import draw_cluster, standalone_svg
+from planner.engine.diagrams.drawio import drawio_file
+from planner.engine.diagrams.ethernet import ethernet_diagram
+from planner.engine.diagrams.host import host_diagram
+from planner.engine.diagrams.network import network_diagram
+from planner.engine.diagrams.storage import storage_diagram
+from planner.engine.diagrams.svg import EDGE
 from planner.services.plans.saving import create_plan
 from tests.designs import DESIGNS
 from tests.designs.windows_2019 import set_with_iscsi

@@ -4,9 +4,9 @@ from itertools import combinations
 
 import pytest
 
-from planner.diagrams.host import host_diagram
-from planner.diagrams.text import width_of
 from planner.engine.core.similar_nodes import group_similar_nodes
+from planner.engine.diagrams.host import host_diagram
+from planner.engine.diagrams.text import width_of
 from planner.engine.schema import ArrayPort, Mpio, NicTeam, VirtualSwitch
 from tests.diagrams.test_diagrams import PLANS, overlapping
 from tests.support.builders import (

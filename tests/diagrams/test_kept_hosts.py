@@ -4,12 +4,12 @@ import pytest
 
 from planner.change_plan import change_plan
 from planner.change_plan.kept_hosts.drawing import sides_drawing
-from planner.diagrams.cluster.model import Vm
-from planner.diagrams.cluster.old_hosts import host_server
-from planner.diagrams.cluster.options import DrawingOptions
-from planner.diagrams.cluster.panels import Panel, draw_panels
-from planner.diagrams.cluster.shapes import Rect, Text, walk
-from planner.diagrams.cluster.today_and_afterward import draw_today_and_afterward
+from planner.engine.diagrams.cluster.model import Vm
+from planner.engine.diagrams.cluster.old_hosts import host_server
+from planner.engine.diagrams.cluster.options import DrawingOptions
+from planner.engine.diagrams.cluster.panels import Panel, draw_panels
+from planner.engine.diagrams.cluster.shapes import Rect, Text, walk
+from planner.engine.diagrams.cluster.today_and_afterward import draw_today_and_afterward
 from planner.engine.schema import OldHost
 from tests.support.kept_hosts import one_kept_host
 

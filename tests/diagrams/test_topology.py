@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.diagrams.ethernet import ethernet_diagram, ethernet_topology
-from planner.diagrams.storage import storage_diagram, storage_topology
+from planner.engine.diagrams.ethernet import ethernet_diagram, ethernet_topology
+from planner.engine.diagrams.storage import storage_diagram, storage_topology
 from planner.engine.schema import ArrayPort, Drive, Storage
 from tests.support.builders import (
     a_network,

@@ -12,7 +12,6 @@ from pypdf import PdfReader
 from planner.change_plan import change_plan
 from planner.change_plan.guesses import open_guesses
 from planner.designer.planned_changes import add_node, upgrade_windows
-from planner.diagrams.cluster.labels import SPEC
 from planner.documents.build_plan import annex
 from planner.documents.build_progress import build_state, step_progress
 from planner.documents.build_zip import pack
@@ -29,6 +28,7 @@ from planner.documents.word.writer import write_word
 from planner.documents.work import work_stages
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.diagrams.cluster.labels import SPEC
 from planner.engine.rules import check
 from tests.documents.change_steps.changes import CHANGES, change, sound
 from tests.documents.conftest import INFO, ISSUED

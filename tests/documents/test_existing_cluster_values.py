@@ -4,7 +4,6 @@ import json
 import re
 from dataclasses import replace
 
-from planner.diagrams.cluster import draw_cluster, standalone_svg
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.failure_summary import failure_caveats
 from planner.documents.chapters.nodes import nodes
@@ -14,6 +13,7 @@ from planner.documents.chapters.storage_layout import storage_layout
 from planner.documents.chapters.vms import vms
 from planner.documents.chapters.wiring import wiring
 from planner.engine.analysis.failures.prerequisites import failure_prerequisites
+from planner.engine.diagrams.cluster import draw_cluster, standalone_svg
 from planner.engine.importers.cluster_report import lay_over, new_plan, read_cluster_report
 from planner.engine.rules import check
 from planner.engine.schema import Storage

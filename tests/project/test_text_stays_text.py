@@ -26,8 +26,6 @@ from tree_sitter import Language, Parser
 
 from planner.change_plan import ChangePlan, Task
 from planner.change_plan.work import Prepare
-from planner.diagrams.svg import render_diagram
-from planner.diagrams.text import clean_text
 from planner.documents.build_steps.psd1 import Shown, is_unprintable, write
 from planner.documents.content.blocks import Bullets, Section
 from planner.documents.content.document import clean_texts
@@ -37,6 +35,8 @@ from planner.documents.pdf.typesetter import Typesetter
 from planner.documents.proposal.canvas import Canvas
 from planner.documents.word.writer import write_word
 from planner.engine import plan_json
+from planner.engine.diagrams.svg import render_diagram
+from planner.engine.diagrams.text import clean_text
 from planner.engine.importers.table_export import ExportTable, write_table
 from planner.engine.importers.text_tables import unescape_formula
 from planner.engine.schema import Client

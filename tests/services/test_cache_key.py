@@ -39,7 +39,7 @@ def test_document_cache_key_depends_on_every_project_module_that_pdf_process_imp
     in_the_pack = {file for folder in PACK_FOLDERS for file in source_files(ROOT / folder)}
 
     assert ours - in_the_pack - set(document_source_files()) == set()
-    assert ROOT / "planner/diagrams/svg.py" in ours
+    assert ROOT / "planner/engine/diagrams/svg.py" in ours
 
 
 def test_document_cache_key_covers_the_printed_style_sheets():

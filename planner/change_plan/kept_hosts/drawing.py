@@ -5,15 +5,15 @@ from dataclasses import replace
 
 from planner.change_plan.kept_hosts import sides
 from planner.change_plan.task import Task
-from planner.diagrams.cluster.drawing import Drawing
-from planner.diagrams.cluster.model import Server, Vm
-from planner.diagrams.cluster.old_hosts import host_server, placement_key
-from planner.diagrams.cluster.options import DrawingOptions
-from planner.diagrams.cluster.panels import Panel, draw_panels
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.diagrams.cluster.drawing import Drawing
+from planner.engine.diagrams.cluster.model import Server, Vm
+from planner.engine.diagrams.cluster.old_hosts import host_server, placement_key
+from planner.engine.diagrams.cluster.options import DrawingOptions
+from planner.engine.diagrams.cluster.panels import Panel, draw_panels
 from planner.engine.schema import OldHost
 
 

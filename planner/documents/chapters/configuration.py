@@ -6,7 +6,6 @@ from math import ceil
 from operator import itemgetter
 from typing import Any
 
-from planner.diagrams.wiring import network_family
 from planner.documents.build_steps.data_file import plan_data
 from planner.documents.content.blocks import Column, Heading, Kind, Table, make_cell
 from planner.documents.content.groups import make_grouped_table
@@ -16,6 +15,7 @@ from planner.engine.core.formatting import and_list, gib, whole_gib
 from planner.engine.core.grouping import by_key
 from planner.engine.core.name_ranges import list_items
 from planner.engine.core.plan import Plan
+from planner.engine.diagrams.wiring import network_family
 from planner.engine.schema import Network, Node
 
 Values = Mapping[str, Any]

@@ -1,8 +1,8 @@
 """The table of what is broken in a running cluster, and its numbers in the drawing."""
 
-from planner.diagrams.cluster.options import Pin
 from planner.documents.content.blocks import Heading, Table, TableCell
 from planner.engine.core.formatting import pluralize
+from planner.engine.diagrams.cluster.options import Pin
 from planner.engine.rules import Report
 from planner.engine.rules.checks.operations.health import HEALTH_RULES
 from planner.engine.rules.problems import Problem, as_problems

@@ -4,7 +4,6 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from planner.diagrams.wiring import network_family
 from planner.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
 from planner.documents.chapters.configuration import names_text
 from planner.documents.content.blocks import Block, Heading, Panel, Panels, Table, TableCell, Text
@@ -19,6 +18,7 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.name_ranges import name_ranges, natural_sorted
 from planner.engine.core.paths import part_at
 from planner.engine.core.plan import Plan
+from planner.engine.diagrams.wiring import network_family
 from planner.engine.schema import Network, Nic, Node, StorageArray, Switch
 
 HEADINGS = (

@@ -8,10 +8,10 @@ import textwrap
 from collections.abc import Iterable
 from dataclasses import replace
 
-from planner.diagrams.text import SLACK, Face, width_of
 from planner.documents.content.blocks import DASH, TEXT_WIDTH_MM, Callout, Line, Table, Text, runs
 from planner.documents.content.document_info import DocumentInfo
 from planner.engine.core.paper import PAPERS
+from planner.engine.diagrams.text import SLACK, Face, width_of
 
 MM_PER_POINT = 25.4 / 72
 TITLE = Face("title", 20, strong=True)

@@ -7,7 +7,7 @@ from itertools import groupby
 from math import ceil
 from typing import ClassVar
 
-from planner.diagrams.text import Face, width_of
+from planner.engine.diagrams.text import Face, width_of
 
 UNNUMBERED = 0  # in place of the number of a step's only action
 MAX_UNBROKEN_LINES = 20  # a longer step may continue on the next page

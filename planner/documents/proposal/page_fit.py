@@ -6,11 +6,11 @@ back by itself.
 
 from collections.abc import Iterable
 
-from planner.diagrams.text import Face
 from planner.documents.content.blocks import Block, Callout, KeyFigures, Table, Text
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.content.one_page import CELL, NOTE, STRONG_CELL, text_mm
 from planner.engine.core.paper import PAPERS
+from planner.engine.diagrams.text import Face
 
 WIDTH_MM = 170
 FRAME_MM = 69  # the margins, the letterhead, the row with the dates, and a tolerance

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.diagrams.cluster import DrawingOptions
-from planner.diagrams.cluster.reading import read_cluster
+from planner.engine.diagrams.cluster import DrawingOptions
+from planner.engine.diagrams.cluster.reading import read_cluster
 from tests.diagrams.cluster.plans import ends, frame, having, parts, plans, svg_of
 from tests.support.builders import example
 

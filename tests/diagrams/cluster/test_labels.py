@@ -4,14 +4,14 @@ from itertools import combinations
 
 import pytest
 
-from planner.diagrams.cluster import DrawingOptions, draw_cluster
-from planner.diagrams.cluster.key import key_shapes
-from planner.diagrams.cluster.labels import MIN_SIZE, NAME, fit
-from planner.diagrams.cluster.model import Part, Store
-from planner.diagrams.cluster.part_shapes import StoreShape
-from planner.diagrams.cluster.shapes import Rect, Text, walk
-from planner.diagrams.text import ASCENT, DESCENT, width_of
 from planner.engine.analysis.failures import components_of, simulate_failure
+from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster
+from planner.engine.diagrams.cluster.key import key_shapes
+from planner.engine.diagrams.cluster.labels import MIN_SIZE, NAME, fit
+from planner.engine.diagrams.cluster.model import Part, Store
+from planner.engine.diagrams.cluster.part_shapes import StoreShape
+from planner.engine.diagrams.cluster.shapes import Rect, Text, walk
+from planner.engine.diagrams.text import ASCENT, DESCENT, width_of
 from tests.designs import DESIGNS
 from tests.diagrams.cluster.plans import LONG_PREFIX, failure_of, link_to, plans
 from tests.diagrams.measuring import inside, meet

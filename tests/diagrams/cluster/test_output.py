@@ -6,8 +6,8 @@ from xml.etree import ElementTree
 import pytest
 from django.template import Context, Template
 
-from planner.diagrams.cluster import DrawingOptions, draw_cluster, page_svg, standalone_svg
-from planner.diagrams.cluster.print_styles import STYLES
+from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, page_svg, standalone_svg
+from planner.engine.diagrams.cluster.print_styles import STYLES
 from planner.paths import ROOT
 from tests.diagrams.cluster.plans import failure_of, having, parts, plans, svg_of
 from tests.support.builders import a_node, a_plan, a_vm, example

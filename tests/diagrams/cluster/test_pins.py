@@ -5,7 +5,7 @@ from itertools import combinations
 
 import pytest
 
-from planner.diagrams.cluster.options import Pin
+from planner.engine.diagrams.cluster.options import Pin
 from tests.diagrams.cluster.plans import frame, having, parts, svg_of
 from tests.support.client_designs import client_design
 

@@ -5,7 +5,7 @@ from itertools import combinations
 
 import pytest
 
-from planner.diagrams.cluster.packing import pack
+from planner.engine.diagrams.cluster.packing import pack
 from planner.engine.schema import Quorum, Witness
 from tests.diagrams.cluster.plans import failure_of, having, parts, svg_of, texts, tiles
 from tests.support.builders import a_node, a_plan, a_vm

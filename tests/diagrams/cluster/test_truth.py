@@ -5,7 +5,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.diagrams.cluster.memory_grid import GAPS
 from planner.engine.analysis.capacity.memory import node_memory
 from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.analysis.connections.switch_links import switch_links, uplinks
@@ -13,6 +12,7 @@ from planner.engine.analysis.placement import place_all
 from planner.engine.analysis.placement.model import instance_names
 from planner.engine.core.host_ports import physical_port
 from planner.engine.core.paths import path
+from planner.engine.diagrams.cluster.memory_grid import GAPS
 from planner.engine.schema import Certification
 from tests.designs import DESIGNS
 from tests.diagrams.cluster.plans import (

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.diagrams.cluster.model import CLIENT_NETWORK
-from planner.diagrams.cluster.stores import WITNESS_ID
+from planner.engine.diagrams.cluster.model import CLIENT_NETWORK
+from planner.engine.diagrams.cluster.stores import WITNESS_ID
 from planner.engine.schema import Quorum, Witness
 from tests.diagrams.cluster.plans import ends, frame, having, parts, svg_of
 from tests.documents.corpus import plan_named

@@ -8,10 +8,10 @@ import pytest
 from django.urls import reverse
 from django.utils.html import strip_tags
 
-from planner.diagrams.cluster import DrawingOptions, draw_cluster, page_svg
 from planner.engine.analysis.capacity.storage_pool import pool_space
 from planner.engine.analysis.capacity.usable_storage import usable_storage_gib
 from planner.engine.core.formatting import storage_size
+from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, page_svg
 from planner.engine.schema import Quorum, Witness
 from planner.models import Membership
 from planner.services.plans.saving import create_plan

@@ -2,7 +2,6 @@
 
 from planner.change_plan import ChangePlan, change_plan
 from planner.change_plan.upgrade_summary import method_statement
-from planner.diagrams.cluster import DrawingOptions
 from planner.documents.content.blocks import (
     Panels,
     Strong,
@@ -26,6 +25,7 @@ from planner.documents.proposal.proposal import Proposal
 from planner.engine.core.formatting import date
 from planner.engine.core.labels import version_name
 from planner.engine.core.lifecycle import SUPPORT
+from planner.engine.diagrams.cluster import DrawingOptions
 
 DRAWING_MM = 54
 TITLES = {
