@@ -14,9 +14,9 @@ from planner.designer.answering import answers_of, change_answers
 from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.engine.importers.vms.files import read_inventory
+from planner.engine.offers import offer_json
+from planner.engine.offers.schema import Price
 from planner.models import Plan as PlanRow, Team, User
-from planner.offers import offer_json
-from planner.offers.schema import Price
 from planner.services.offers.options import save_as_option
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan

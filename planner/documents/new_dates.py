@@ -20,9 +20,9 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.date_style import month_first
 from planner.engine.core.branding import readable_colour
 from planner.engine.core.formatting import date
-from planner.offers.published import OfferedWork
-from planner.offers.schedule import calendar
-from planner.offers.schema import Offer
+from planner.engine.offers.published import OfferedWork
+from planner.engine.offers.schedule import calendar
+from planner.engine.offers.schema import Offer
 
 ORDER_STANDS = (
     "Your order and its price stand, and there is nothing to sign. These dates replace those in "

@@ -9,10 +9,10 @@ from planner.engine.core.hosted_arrays import physical_arrays
 from planner.engine.core.known_hardware.servers import find_server
 from planner.engine.core.ownership import with_ownership
 from planner.engine.core.plan import Plan
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.other_servers import other_server
+from planner.engine.offers.schema import SidePurchase
 from planner.engine.schema import Node, OtherServer, StorageArray, Switch
-from planner.offers.clusters import clusters_of
-from planner.offers.other_servers import other_server
-from planner.offers.schema import SidePurchase
 
 GUESSED_HEIGHTS: dict[type, int] = {Node: 2, OtherServer: 2, StorageArray: 2, Switch: 1}
 

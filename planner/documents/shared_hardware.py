@@ -17,8 +17,8 @@ from planner.engine.analysis.failures import Component
 from planner.engine.core.baseline import Device, devices, existing_device, renamed_baseline
 from planner.engine.core.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.offers.owned_cables import is_owned_cable
 from planner.engine.schema import ArrayPort, StorageArray, Switch
-from planner.offers.owned_cables import is_owned_cable
 
 
 def is_shared(plan: Plan, device: Device) -> bool:

@@ -12,8 +12,8 @@ from planner.designer.change_request import ChangeRequest
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.core.paths import Names
 from planner.engine.core.plan import Plan
+from planner.engine.offers.purchases import Purchase
 from planner.engine.rules import Finding
-from planner.offers.purchases import Purchase
 
 
 class Premise(NamedTuple):

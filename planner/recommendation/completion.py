@@ -20,10 +20,10 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.purchase_marking import with_upgrades_marked
 from planner.engine.core.references import reference_faults
 from planner.engine.core.value_changes import changes
+from planner.engine.offers.licenses import single_licenses
 from planner.engine.plan_json import MAX_NUMBER
 from planner.engine.schema import Interface
 from planner.engine.schema.work import UpgradeMethod
-from planner.offers.licenses import single_licenses
 from planner.recommendation.costs import with_cheaper_edition
 from planner.recommendation.switch_ports import with_switch_ports
 

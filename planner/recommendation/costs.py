@@ -13,10 +13,10 @@ from planner.engine.core.caching import once_per_plan
 from planner.engine.core.formatting import gib_to_tb
 from planner.engine.core.ownership import added_cards, with_ownership
 from planner.engine.core.plan import Plan
+from planner.engine.offers.licenses import CORES_IN_A_PACK, is_pack, single_licenses
+from planner.engine.offers.pieces import MEDIA, Hardware, hardware
+from planner.engine.offers.schema import Piece
 from planner.engine.schema import Hba, Nic, Node
-from planner.offers.licenses import CORES_IN_A_PACK, is_pack, single_licenses
-from planner.offers.pieces import MEDIA, Hardware, hardware
-from planner.offers.schema import Piece
 
 COSTS = {
     "server": 100,  # with its installation, cables and switch ports

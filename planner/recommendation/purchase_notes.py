@@ -8,10 +8,10 @@ from planner.engine.core.baseline import retired_devices
 from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.offers.licenses import is_pack, single_licenses
+from planner.engine.offers.pieces import hardware, priced_ports
 from planner.engine.rules import Finding
 from planner.engine.schema import Node, Switch
-from planner.offers.licenses import is_pack, single_licenses
-from planner.offers.pieces import hardware, priced_ports
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.remedies.capacity import MEMORY_RULES, PROCESSOR_RULES
 from planner.recommendation.remedies.new_parts import NO_SLOT

@@ -14,10 +14,10 @@ from planner.engine.core.faults import check_choice
 from planner.engine.core.health import describe_fault, remedy_for, serious_faults
 from planner.engine.core.pending_purchases import with_marks
 from planner.engine.core.plan import Plan
+from planner.engine.offers.purchases import purchases
 from planner.engine.rules import Finding, Report
 from planner.engine.rules.problems import Problem, problems
 from planner.engine.schema import Observation
-from planner.offers.purchases import purchases
 from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.considerations import Consideration, considerations
 from planner.recommendation.declining import DeclinedChange, describe_declined

@@ -13,9 +13,9 @@ from functools import cached_property
 from typing import NamedTuple
 
 from planner.engine.core.plan import Plan
+from planner.engine.offers.purchases import Purchase, purchases_by_step
 from planner.engine.rules import Finding, Level, Report
 from planner.engine.rules.report import FAULTS
-from planner.offers.purchases import Purchase, purchases_by_step
 from planner.recommendation.change import RecommendedChange, Step
 from planner.recommendation.costs import hardware_cost
 from planner.recommendation.goals import Goals

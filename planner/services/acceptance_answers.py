@@ -2,9 +2,9 @@
 
 from dataclasses import dataclass
 
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.stored_texts import clause_of
 from planner.models import ClientReply
-from planner.offers.clauses import Clause
-from planner.offers.stored_texts import clause_of
 
 # Stored acceptances contain these words, so they must not be reworded.
 YES = "Yes"

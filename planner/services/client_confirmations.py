@@ -12,9 +12,9 @@ from planner.documents.proposal.languages import LANGUAGES
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import total_load
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.placeholders import filled
 from planner.models import ClientReply, Plan as PlanRow
-from planner.offers.clauses import Clause
-from planner.offers.placeholders import filled
 from planner.services.clients.client_change import since_client_change
 
 Values = dict[str, Any]

@@ -3,7 +3,7 @@
 from dataclasses import fields, replace
 from typing import Any
 
-from planner.offers.schema import ComparedPrice, Comparison
+from planner.engine.offers.schema import ComparedPrice, Comparison
 from planner.sizing.prices import Price
 from planner.vmware.costs import ITEMS
 from planner.vmware.move_settings import CostSettings

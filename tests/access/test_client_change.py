@@ -16,9 +16,9 @@ from django.test import Client as Web
 from django.urls import reverse
 
 from planner.engine import plan_json
+from planner.engine.offers.schema import Offer
 from planner.engine.schema import Client
 from planner.models import ClientRetention, Guest, Invitation, Plan as PlanRow, Revision
-from planner.offers.schema import Offer
 from planner.services import comments, sharing
 from planner.services.api_tokens import create_token
 from planner.services.audit_verification import first_broken_revision

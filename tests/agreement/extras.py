@@ -12,7 +12,7 @@ from planner.designer.stages.vms import vm_row
 from planner.documents.printing import build_plan_document
 from planner.engine import plan_json
 from planner.engine.core.baseline import start_change
-from planner.offers.sold_materials import NOT_ORDERED, NOT_SOLD
+from planner.engine.offers.sold_materials import NOT_ORDERED, NOT_SOLD
 from planner.services.documents.production import revision_content
 from planner.services.offers.drafts import draft
 from planner.services.offers.sold_list import sold_with

@@ -9,9 +9,9 @@ from planner.change_plan import change_plan
 from planner.documents.proposal.failure_lines import assumes_power_feeds
 from planner.engine import plan_json
 from planner.engine.analysis.backup_storage import backup_tb
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.margin import cost_key
 from planner.models import ClientReply, Plan as PlanRow
-from planner.offers.clauses import Clause
-from planner.offers.margin import cost_key
 from planner.services.api_tokens import create_token
 from planner.services.offers.options import add_option
 from planner.web.wizard.workload import Row

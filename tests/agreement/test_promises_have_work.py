@@ -7,8 +7,8 @@ import pytest
 from planner.documents.build_progress import build_state, step_progress
 from planner.documents.build_steps.added_steps import EDITION
 from planner.documents.content.document_info import Attempt
-from planner.offers.clauses import Clause
-from planner.offers.stored_texts import clause_of
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.stored_texts import clause_of
 from tests.support.builders import example
 from tests.support.printed_jobs import (
     FC,

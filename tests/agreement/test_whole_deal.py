@@ -10,9 +10,9 @@ from django.urls import reverse
 from planner.designer.questions.backup import SuppliedBackup
 from planner.documents.printing import build_plan_document
 from planner.engine import plan_json
+from planner.engine.offers.client_request import ClientRequest
+from planner.engine.offers.sold_materials import NOT_ORDERED, NOT_SOLD
 from planner.engine.schema import Software
-from planner.offers.client_request import ClientRequest
-from planner.offers.sold_materials import NOT_ORDERED, NOT_SOLD
 from planner.services.documents.production import revision_content
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option

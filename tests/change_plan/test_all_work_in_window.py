@@ -10,9 +10,9 @@ import clusterwright
 from planner.change_plan import change_plan, dated_tasks
 from planner.documents.proposal.languages import LANGUAGES
 from planner.documents.proposal.proposal import complete_offer
+from planner.engine.offers.prices import total
+from planner.engine.offers.schema import Offer
 from planner.engine.schema import OwnTask, TaskEdit
-from planner.offers.prices import total
-from planner.offers.schema import Offer
 from planner.vmware.task_calendar import task_calendar
 from tests.change_plan.own_work import with_work
 from tests.change_plan.replacements import replacement

@@ -19,7 +19,7 @@ from planner.designer.planned_changes import (
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import check_pattern, with_value
 from planner.engine.core.plan import Plan
-from planner.offers.purchases import purchases
+from planner.engine.offers.purchases import purchases
 from planner.recommendation import recommend
 from planner.web.wizard.steps import STEPS
 from tests.change_plan.variations import SURPRISES, variations

@@ -10,7 +10,7 @@ from planner.change_plan.guesses import open_guesses
 from planner.designer.planned_changes import add_node, replace_array
 from planner.documents.proposal.preparation import prepare
 from planner.engine.core.paths import with_value
-from planner.offers import offer_json
+from planner.engine.offers import offer_json
 from planner.recommendation import recommend
 from tests.change_plan.test_guess_table import ONE_CARD_EACH, SMALL, advice, faster_cards
 from tests.documents import test_change_plan as documents

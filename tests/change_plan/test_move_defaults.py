@@ -13,9 +13,9 @@ from planner.change_plan.work import SetTemporaryWitness
 from planner.documents.build_steps import steps
 from planner.documents.proposal.build_days import build_days
 from planner.engine.core.paths import with_value
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.schema import Phase
 from planner.engine.schema import MaintenanceWindow, TaskEdit
-from planner.offers.clauses import Clause
-from planner.offers.schema import Phase
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts
 from tests.support.running import running_cluster
 

@@ -18,8 +18,8 @@ from planner.designer.change_request import ChangeRequest, apply_request
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.paths import with_value
 from planner.engine.core.vms import total_load
+from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.schema import MaintenanceWindow, OwnWork
-from planner.offers.bill_of_materials import bill_of_materials
 from tests.change_plan.second_opinion import objections
 from tests.support.running import running_cluster
 

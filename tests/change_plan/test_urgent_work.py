@@ -10,9 +10,9 @@ from planner.change_plan import ProjectDates, change_plan, dated_tasks
 from planner.change_plan.outline import recorded_names
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, with_value
+from planner.engine.offers.published import PublishedTexts
+from planner.engine.offers.task_dates import published_task_dates
 from planner.engine.schema import Observation, OwnWork
-from planner.offers.published import PublishedTexts
-from planner.offers.task_dates import published_task_dates
 from tests.change_plan.migrations import with_work
 from tests.change_plan.test_even_waves import SATURDAYS, as_stored
 from tests.support.faults import cluster_with

@@ -34,7 +34,12 @@ def test_check_imports_only_the_rules():
     modules = imported_by("check", EXAMPLES / "article-fc.json")
 
     assert "planner.engine.rules" in modules
-    assert not modules & {"django", "planner.designer", "planner.change_plan", "planner.offers"}
+    assert not modules & {
+        "django",
+        "planner.designer",
+        "planner.change_plan",
+        "planner.engine.offers",
+    }
 
 
 @pytest.mark.parametrize("module", sorted({command.module for command in COMMANDS.values()}))

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.engine.offers.prices import all_totals, total
+from planner.engine.offers.schema import Offer, Price
 from planner.models import Membership, Release, Review, User
-from planner.offers.prices import all_totals, total
-from planner.offers.schema import Offer, Price
 from planner.services import approval, worker
 from planner.services.offers.released import released_offer
 from tests.support.pages import form_data

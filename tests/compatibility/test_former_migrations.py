@@ -21,10 +21,10 @@ from planner.change_plan.new_cluster.wave_editing import with_vms_moved
 from planner.designer.quick_start import quick_start
 from planner.engine import plan_json
 from planner.engine.core.paths import change_part
+from planner.engine.offers.prices import total
+from planner.engine.offers.schedule import calendar
 from planner.engine.schema import Application, MaintenanceWindow, MigrationChoices
 from planner.models import Plan as PlanRow, Revision, User
-from planner.offers.prices import total
-from planner.offers.schedule import calendar
 from planner.services.documents.production import revision_content
 from planner.services.moves import change_settings, stored_move
 from planner.services.offers.drafts import draft

@@ -10,12 +10,12 @@ from planner.documents.proposal.english.words import quantity
 from planner.documents.proposal.preparation import prepare
 from planner.engine.core.price_list import ListedPrice
 from planner.engine.former_wording.proposal_texts import CLAUSE_KEYS
-from planner.offers.clauses import Clause
-from planner.offers.licenses import DESKTOPS
-from planner.offers.phases import MIGRATION
-from planner.offers.placeholders import map_standard_texts
-from planner.offers.schema import Goal, Offer, Phase, Piece
-from planner.offers.stored_texts import CLAUSES, with_current_wording
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.licenses import DESKTOPS
+from planner.engine.offers.phases import MIGRATION
+from planner.engine.offers.placeholders import map_standard_texts
+from planner.engine.offers.schema import Goal, Offer, Phase, Piece
+from planner.engine.offers.stored_texts import CLAUSES, with_current_wording
 from planner.services.offer_defaults import find_list_price, new_offer
 from planner.services.offers.storing import create_offer
 from planner.services.offers.work_estimates import comparable_job

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.offers import offer_json
+from planner.engine.offers import offer_json
 from planner.services.offers.page_content import ProposalContent, load_released_proposal
 from planner.services.plans.saving import create_plan
 from tests.documents.proposal.test_promises import text_of

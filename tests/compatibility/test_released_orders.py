@@ -8,8 +8,8 @@ import pytest
 
 from planner.engine import plan_json
 from planner.engine.core.rename_detection import apply_renames
-from planner.offers.pieces import priced_quantities
-from planner.offers.schema import Piece
+from planner.engine.offers.pieces import priced_quantities
+from planner.engine.offers.schema import Piece
 from planner.services.plans.today import create_project
 from tests.support.projects import save
 from tests.support.stored import now

@@ -14,9 +14,9 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.pending_purchases import as_change, improved_in_place
 from planner.engine.importers.cluster_report.as_read import new_plan
 from planner.engine.importers.cluster_report.report import read_cluster_report
+from planner.engine.offers.pieces import pieces
+from planner.engine.offers.purchases import purchases
 from planner.engine.schema import Switch
-from planner.offers.pieces import pieces
-from planner.offers.purchases import purchases
 from planner.recommendation import recommend
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import read_offer

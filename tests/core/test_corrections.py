@@ -16,7 +16,7 @@ from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.rename_detection import apply_renames
 from planner.engine.core.renaming import rename_nics
 from planner.engine.core.stored_baseline import cluster_description, starts_from
-from planner.offers.purchases import purchases
+from planner.engine.offers.purchases import purchases
 from tests.support.running import running_cluster
 
 today = cache(running_cluster)

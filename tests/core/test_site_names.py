@@ -18,10 +18,10 @@ from planner.engine.analysis.quorum.sites import site_topology
 from planner.engine.core.references import reference_faults
 from planner.engine.core.renaming import canonical
 from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, standalone_svg
+from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import RULES, check
 from planner.engine.rules.queries.network import highest_weights
 from planner.engine.schema import SiteLink
-from planner.offers.bill_of_materials import bill_of_materials
 from planner.sizing.node_count import site_count
 from planner.web.rules.examples import examples
 from tests.documents.conftest import INFO

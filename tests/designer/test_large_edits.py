@@ -12,7 +12,7 @@ from planner.documents.proposal.failure_lines import failure_lines
 from planner.engine.analysis.capacity import license_needs
 from planner.engine.core.grouping import by_key
 from planner.engine.core.value_changes import changes, changes_at
-from planner.offers import licenses
+from planner.engine.offers import licenses
 
 
 def with_vms(plan, count):

@@ -11,7 +11,7 @@ from planner.designer.corrected_changes import with_corrected_hardware
 from planner.engine.analysis.new_cluster import address_clashes, switch_port_clashes
 from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.device_ids import DevicePath, device_predecessors
-from planner.offers.purchases import purchases
+from planner.engine.offers.purchases import purchases
 from tests.recommendation.designs import client_cluster
 
 ANOTHER_NODE = ChangeRequest(add_nodes=1)

@@ -12,8 +12,8 @@ from planner.engine.core.baseline import existing_device, retired_devices, start
 from planner.engine.core.paths import with_value
 from planner.engine.core.value_changes import changes
 from planner.engine.importers.cluster_report.as_read import new_plan
+from planner.engine.offers.pieces import pieces
 from planner.engine.rules import Level, check
-from planner.offers.pieces import pieces
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.steps import BY_SLUG, WITH_QUESTIONS
 from tests.support.cluster_reports import parsed, report_of

@@ -13,7 +13,7 @@ from planner.documents.deal.uncounted import may_also_need
 from planner.documents.proposal.preparation import unpriced_purchase_remarks
 from planner.engine.core.baseline import start_change
 from planner.engine.core.faults import InputError
-from planner.offers.clusters import plan_of_clusters
+from planner.engine.offers.clusters import plan_of_clusters
 from planner.services.plans.saving import create_plan
 from tests.agreement.extras import Job, today
 from tests.support.projects import reloaded

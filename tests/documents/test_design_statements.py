@@ -24,8 +24,8 @@ from planner.documents.prerequisites.network import network
 from planner.documents.prerequisites.storage import storage
 from planner.documents.vm_sheets import vms_by_name
 from planner.engine.analysis.failures import failure_matrix
+from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
-from planner.offers.bill_of_materials import bill_of_materials
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 from tests.documents.test_opening_chapters import summary_of
 

@@ -10,8 +10,8 @@ from planner.documents.open_questions.array_support import ARRAY_SUPPORT
 from planner.engine.core.assumptions import confirm, is_assumed
 from planner.engine.core.formatting import WRITE_IN
 from planner.engine.core.paths import with_value
+from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
-from planner.offers.bill_of_materials import bill_of_materials
 from tests.support.printed_jobs import (
     FC,
     ISCSI,

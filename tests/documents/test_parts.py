@@ -22,8 +22,8 @@ from planner.documents.printing import build_plan_document
 from planner.engine import plan_json
 from planner.engine.core.formatting import gib
 from planner.engine.core.paths import map_parts
+from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
-from planner.offers.bill_of_materials import bill_of_materials
 from planner.recommendation import recommend
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of

@@ -11,8 +11,8 @@ from planner.documents.prerequisites.network import network
 from planner.documents.prerequisites.switch_links import links_and_uplinks
 from planner.engine.diagrams.ethernet import ethernet_diagram
 from planner.engine.importers.cluster_report import read_cluster_report
+from planner.engine.offers.pieces import pieces
 from planner.engine.schema import NicTeam
-from planner.offers.pieces import pieces
 from tests.designs import DESIGNS
 from tests.support.builders import example
 from tests.support.cluster_reports import report_bytes

@@ -10,9 +10,9 @@ from hypothesis import example, given, settings, strategies as st
 
 from planner.documents.cable_sheet import cables
 from planner.documents.registers import register_workbook
+from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.plan_json import loads
 from planner.engine.schema.fields import printable_text
-from planner.offers.bill_of_materials import bill_of_materials
 from tests.support.builders import EXAMPLES, a_vm, a_vm_disk
 
 DAY = "2026-12-22"

@@ -10,8 +10,8 @@ from planner.documents.confirmed_values import KEPT_FIELDS
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.paths import check_pattern
 from planner.engine.core.plan import Plan
+from planner.engine.offers.purchases import purchases, with_cables_combined
 from planner.engine.rules import check
-from planner.offers.purchases import purchases, with_cables_combined
 from planner.recommendation import recommend
 from tests.documents.conftest import INFO
 from tests.documents.corpus import texts_of

@@ -12,8 +12,8 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.open_questions.placeholders import ADDRESSES
 from planner.engine.core.assumptions import confirm
 from planner.engine.core.paths import path
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.materials import OWNED
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.materials import OWNED
 from tests.documents.proposal.test_promises import INFO
 from tests.support.purchases import answered, client_hardware
 

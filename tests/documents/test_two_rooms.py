@@ -5,7 +5,7 @@ from planner.documents.chapters.room_failures import room_outcomes
 from planner.documents.prerequisites.switch_links import links_and_uplinks
 from planner.documents.proposal.english.site_conditions import site_proviso
 from planner.engine.core.paths import with_value
-from planner.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.bill_of_materials import bill_of_materials
 
 
 def test_only_array_makes_the_rooms_unequal():

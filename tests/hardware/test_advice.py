@@ -8,8 +8,8 @@ import pytest
 
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.importers.cluster_report import new_plan
+from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
-from planner.offers.bill_of_materials import bill_of_materials
 from planner.paths import PACKAGE
 from planner.recommendation.remedies.upgrade_room import slot_check
 from planner.recommendation.search import recommend

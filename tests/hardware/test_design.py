@@ -13,9 +13,9 @@ from planner.engine.core.array_types import uses_single_subnet
 from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.paths import with_value
 from planner.engine.importers.server_list import read_servers
+from planner.engine.offers.licenses import single_licenses
 from planner.engine.rules import Level, check
 from planner.engine.rules.fixes import FIXES
-from planner.offers.licenses import single_licenses
 from planner.paths import PACKAGE
 from planner.sizing.server_choice import as_node
 from tests.recommendation.designs import client_cluster

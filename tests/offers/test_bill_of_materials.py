@@ -5,11 +5,11 @@ import pytest
 
 from planner.documents.cable_sheet import cables
 from planner.documents.deal.uncounted import may_also_need
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.clusters import plan_of_clusters
+from planner.engine.offers.licenses import DESKTOPS
+from planner.engine.offers.pieces import priced_quantities
 from planner.engine.schema import Certification, Drive, NicTeam, Quorum, Witness
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.clusters import plan_of_clusters
-from planner.offers.licenses import DESKTOPS
-from planner.offers.pieces import priced_quantities
 from tests.change_plan.test_tasks import more_memory, sound
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_nic, a_node, a_plan, example

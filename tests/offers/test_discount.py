@@ -7,10 +7,10 @@ import pytest
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_html
 from planner.documents.proposal.preparation import document, prepare, price_workbook
-from planner.offers import offer_json
-from planner.offers.move_costs import move_costs
-from planner.offers.prices import annual_total, discount, discounted_sums, total, vat
-from planner.offers.schema import Migration, Offer, Payment, Piece, Price
+from planner.engine.offers import offer_json
+from planner.engine.offers.move_costs import move_costs
+from planner.engine.offers.prices import annual_total, discount, discounted_sums, total, vat
+from planner.engine.offers.schema import Migration, Offer, Payment, Piece, Price
 from planner.services.offers.page_content import ProposalContent
 from tests.documents.proposal.reading import Html, sheet
 from tests.support.builders import example

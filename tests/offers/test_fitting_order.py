@@ -11,11 +11,11 @@ from planner.designer.followed import describe_followed
 from planner.designer.planned_changes import begin_change
 from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import change_part, map_parts, with_value
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.pieces import pieces
+from planner.engine.offers.schema import Piece, Price
 from planner.engine.rules import check
 from planner.engine.schema import Certification
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.pieces import pieces
-from planner.offers.schema import Piece, Price
 from planner.recommendation import recommend
 from planner.recommendation.remedies.new_cluster import replace_cluster
 from planner.web.wizard.hardware_changes import describe_hardware

@@ -10,9 +10,9 @@ import pytest
 
 from planner.documents.proposal.hardware_prices import as_planned, plan_prices, with_pieces
 from planner.documents.proposal.languages import LANGUAGES
-from planner.offers import offer_json
-from planner.offers.prices import total
-from planner.offers.schema import Offer, Price
+from planner.engine.offers import offer_json
+from planner.engine.offers.prices import total
+from planner.engine.offers.schema import Offer, Price
 from tests.offers.test_totals import larger_storage, more_memory, nodes, one_more_node
 from tests.support.builders import example
 

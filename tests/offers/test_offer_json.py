@@ -2,10 +2,10 @@ import json
 
 import pytest
 
-from planner.offers import offer_json
-from planner.offers.offer_json import InvalidOfferError
-from planner.offers.schema import Migration, MoveCost
-from planner.offers.stored_texts import without_former_costs
+from planner.engine.offers import offer_json
+from planner.engine.offers.offer_json import InvalidOfferError
+from planner.engine.offers.schema import Migration, MoveCost
+from planner.engine.offers.stored_texts import without_former_costs
 from tests.support.any_plan import for_any
 from tests.support.offers import offers
 

@@ -11,9 +11,9 @@ from planner.designer.kept_or_new import with_kept_devices
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.license_materials import license_lines
-from planner.offers.purchases import added_purchases, purchases
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.license_materials import license_lines
+from planner.engine.offers.purchases import added_purchases, purchases
 from planner.recommendation.costs import cost
 from planner.sizing.node_count import Workload
 from planner.sizing.prices import LICENSE_PRICES

@@ -3,10 +3,10 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.proposal.english.pieces import price_name
+from planner.engine.offers.open_prices import changed_quantities
+from planner.engine.offers.pieces import count_of, piece_count_name, pieces
+from planner.engine.offers.schema import Offer, Price
 from planner.engine.schema import ArrayPort, Drive, Storage, StorageArray, Switch, Vm
-from planner.offers.open_prices import changed_quantities
-from planner.offers.pieces import count_of, piece_count_name, pieces
-from planner.offers.schema import Offer, Price
 from tests.support.builders import a_nic, a_node, a_plan, an_hba, example
 
 

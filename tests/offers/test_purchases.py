@@ -13,9 +13,9 @@ from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.ownership import as_today
 from planner.engine.core.paths import map_parts, replace_at, with_value
 from planner.engine.core.purchase_marking import with_upgrades_marked
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.pieces import owned_pieces, pieces
-from planner.offers.purchases import added_purchases, purchases
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.pieces import owned_pieces, pieces
+from planner.engine.offers.purchases import added_purchases, purchases
 from planner.recommendation import recommend
 from planner.web.grid.list_actions import with_copies
 from planner.web.grid.lists import NODES, SWITCHES

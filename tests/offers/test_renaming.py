@@ -9,11 +9,11 @@ from planner.documents.proposal.english.pieces import name_for_client, price_nam
 from planner.documents.proposal.english.scope import client_hardware
 from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.hardware_prices import as_planned, with_pieces
-from planner.offers.offer_json import dumps, loads
-from planner.offers.prices import total
-from planner.offers.schedule import calendar
-from planner.offers.schema import FORMAT, Migration, MoveWave, Offer, Phase, Piece, Price
-from planner.offers.tailoring import tailor
+from planner.engine.offers.offer_json import dumps, loads
+from planner.engine.offers.prices import total
+from planner.engine.offers.schedule import calendar
+from planner.engine.offers.schema import FORMAT, Migration, MoveWave, Offer, Phase, Piece, Price
+from planner.engine.offers.tailoring import tailor
 from tests.documents.conftest import example
 from tests.support.offers import offer_for
 

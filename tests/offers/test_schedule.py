@@ -3,9 +3,9 @@ import datetime
 import pytest
 
 from planner.engine.core.working_days import MONDAY_TO_FRIDAY
-from planner.offers.schedule import calendar, with_dates
-from planner.offers.schema import CHANGE_PLAN, Migration, MoveWave, Offer, Phase
-from planner.offers.task_dates import TaskDays, dated_phases
+from planner.engine.offers.schedule import calendar, with_dates
+from planner.engine.offers.schema import CHANGE_PLAN, Migration, MoveWave, Offer, Phase
+from planner.engine.offers.task_dates import TaskDays, dated_phases
 
 TODAY = datetime.date(2026, 12, 23)
 PHASES = (

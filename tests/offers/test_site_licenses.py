@@ -8,7 +8,7 @@ from planner.designer.quick_start import quick_start
 from planner.documents.chapters.licenses import by_failures
 from planner.documents.proposal.english.prices import prices
 from planner.engine.core.paths import with_value
-from planner.offers.licenses import license_pieces
+from planner.engine.offers.licenses import license_pieces
 from tests.documents.proposal.test_commercial_terms import prepared
 from tests.documents.proposal.test_promises import text_of
 

@@ -7,11 +7,11 @@ import pytest
 from planner.designer.quick_start import quick_start
 from planner.documents.cable_sheet import cables
 from planner.engine.core.paths import map_parts, with_value
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.materials import OWNED
+from planner.engine.offers.purchases import purchases, with_cables_combined
+from planner.engine.offers.server_materials import POOL_CONTROLLER
 from planner.engine.schema import Cable
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.materials import OWNED
-from planner.offers.purchases import purchases, with_cables_combined
-from planner.offers.server_materials import POOL_CONTROLLER
 from tests.support.builders import example
 from tests.support.kept_hosts import one_kept_host
 from tests.support.purchases import client_hardware

@@ -15,9 +15,9 @@ from planner.engine import plan_json
 from planner.engine.analysis.capacity.license_versions import license_edition, license_version
 from planner.engine.analysis.capacity.licenses import licenses
 from planner.engine.core.guest_os import is_desktop
+from planner.engine.offers.prices import total
+from planner.engine.offers.schema import Offer, Option, Price
 from planner.engine.schema import Hba, Nic, Node, StorageArray, Switch
-from planner.offers.prices import total
-from planner.offers.schema import Offer, Option, Price
 from planner.services.offers.quantities import with_option
 from tests.support.any_plan import REAL, for_any
 from tests.support.builders import EXAMPLES

@@ -12,10 +12,10 @@ from planner.documents.proposal.preparation import prepare
 from planner.engine.core.guessed_hardware import guessed_hardware
 from planner.engine.core.paths import map_parts, with_value
 from planner.engine.core.purchase_marking import with_upgrades_marked
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.materials import OWNED
-from planner.offers.pieces import owned_pieces, pieces
-from planner.offers.prices import sums
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.materials import OWNED
+from planner.engine.offers.pieces import owned_pieces, pieces
+from planner.engine.offers.prices import sums
 from tests.documents.proposal.test_promises import INFO
 from tests.support.builders import example
 from tests.support.client_designs import client_design

@@ -9,10 +9,17 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.excel import workbook
 from planner.documents.proposal.english.prices import price_sheet
 from planner.documents.proposal.preparation import prepare
-from planner.offers import offer_json
-from planner.offers.labor import billed_by
-from planner.offers.payments import amounts
-from planner.offers.prices import discount, discounted_sums, price_lines, total, vat, with_tax
+from planner.engine.offers import offer_json
+from planner.engine.offers.labor import billed_by
+from planner.engine.offers.payments import amounts
+from planner.engine.offers.prices import (
+    discount,
+    discounted_sums,
+    price_lines,
+    total,
+    vat,
+    with_tax,
+)
 from planner.services.offer_defaults import new_offer
 from tests.documents.proposal.reading import sheet
 from tests.support.offers import TODAY, offer_for

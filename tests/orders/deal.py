@@ -14,10 +14,10 @@ from django.utils import timezone
 from clusterwright import quick_start
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.offers import offer_json
+from planner.engine.offers.prices import total
+from planner.engine.offers.schema import Price
 from planner.models import Plan as PlanRow, Release
-from planner.offers import offer_json
-from planner.offers.prices import total
-from planner.offers.schema import Price
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import options_of, plan_for_offer, save_as_option
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer

@@ -12,8 +12,8 @@ from django.db import transaction
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
+from planner.engine.offers import offer_json
 from planner.models import ClientReply, Event, NewDates, Order, Plan as PlanRow, Project, Release
-from planner.offers import offer_json
 from planner.services.clients.client_choice import ClientChange
 from planner.services.plans.recycle_bin import move_to_recycle_bin, restore_plan
 from planner.services.plans.transfer import move_plan

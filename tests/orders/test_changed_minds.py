@@ -7,10 +7,10 @@ from django.utils import timezone
 
 from planner.engine.core.baseline import start_change
 from planner.engine.core.formatting import date
+from planner.engine.offers import offer_json
+from planner.engine.offers.schedule import calendar
+from planner.engine.offers.schema import Option
 from planner.models import Order, ShareLink
-from planner.offers import offer_json
-from planner.offers.schedule import calendar
-from planner.offers.schema import Option
 from planner.services.approval import request_review
 from planner.services.offers.released import told_offer
 from planner.services.plans.today import plan_change

@@ -5,9 +5,9 @@ import json
 import pytest
 
 from planner.engine.core.price_list import ListedPrice
+from planner.engine.offers import offer_json
+from planner.engine.offers.prices import all_totals
 from planner.models import Review
-from planner.offers import offer_json
-from planner.offers.prices import all_totals
 from planner.services.approval import answer_review, request_review
 from planner.services.offers.approved_totals import draft_approvals, explain_lapse
 from planner.services.offers.drafts import draft

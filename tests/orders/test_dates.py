@@ -10,8 +10,8 @@ from django.utils import timezone
 from planner.change_plan import change_plan
 from planner.engine.core.formatting import date
 from planner.engine.core.paths import with_value
-from planner.offers import offer_json
-from planner.offers.schedule import calendar
+from planner.engine.offers import offer_json
+from planner.engine.offers.schedule import calendar
 from planner.services.done_tasks import done_tasks
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.today import create_project

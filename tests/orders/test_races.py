@@ -8,8 +8,8 @@ from types import SimpleNamespace
 import pytest
 from django.db import connection, transaction
 
+from planner.engine.offers import offer_json
 from planner.models import Order, Plan as PlanRow
-from planner.offers import offer_json
 from planner.services.client_replies import NewReply, ReplyError, save_reply
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer

@@ -5,8 +5,8 @@ from django.test import Client
 from django.urls import reverse
 
 from planner.engine.core.formatting import date
-from planner.offers import offer_json
-from planner.offers.schedule import calendar
+from planner.engine.offers import offer_json
+from planner.engine.offers.schedule import calendar
 from planner.services.mail import deliver_waiting
 from planner.services.offers.storing import current_offer, read_offer
 from tests.orders.deal import UPS, design, whole

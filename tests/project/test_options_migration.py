@@ -14,10 +14,10 @@ from django.db import connection
 from django.db.models import QuerySet
 from django.utils import timezone
 
+from planner.engine.offers import offer_json
+from planner.engine.offers.schema import Offer as Document, Option
 from planner.engine.schema import Client
 from planner.models import Guest, Offer, Plan as PlanRow
-from planner.offers import offer_json
-from planner.offers.schema import Offer as Document, Option
 from planner.services.audit_verification import first_broken_revision
 from planner.services.backup.integrity_check import find_integrity_problems
 from planner.services.offers.drafts import draft

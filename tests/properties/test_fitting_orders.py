@@ -9,12 +9,12 @@ from planner.designer.questions.question import AnswersError
 from planner.designer.quick_start import quick_start
 from planner.engine.core.host_ports import physical_port
 from planner.engine.core.ownership import is_owned, with_ownership
+from planner.engine.offers.adapter_materials import UNUSED
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.pieces import pieces
 from planner.engine.rules import check
 from planner.engine.rules.problems import problems
 from planner.engine.rules.report import FAULTS
-from planner.offers.adapter_materials import UNUSED
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.pieces import pieces
 from planner.recommendation.completion import design_request
 from planner.recommendation.single_fix import FixSearch
 from planner.recommendation.trial import fault_key

@@ -10,10 +10,10 @@ from planner.documents.deal.price_lines import suggested_lines, with_planned_pur
 from planner.documents.proposal.preparation import prepare, unpriced_purchase_remarks
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import map_parts, replace_at
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.materials import OWNED
+from planner.engine.offers.schema import Price
 from planner.engine.schema import Drive
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.materials import OWNED
-from planner.offers.schema import Price
 from tests.documents.proposal.test_promises import INFO
 from tests.offers.test_purchases import with_nodes_changed
 from tests.support.clusters import any_cluster, for_any_cluster, seeded

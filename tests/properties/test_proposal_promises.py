@@ -22,9 +22,9 @@ from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.guessed_hardware import assumes_client_feeds
 from planner.engine.core.paths import with_value
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.stored_texts import clause_of
 from planner.engine.schema import Requirement
-from planner.offers.clauses import Clause
-from planner.offers.stored_texts import clause_of
 from tests.support.clusters import any_answers, any_cluster, for_any_cluster
 from tests.support.offers import TODAY, offer_for
 

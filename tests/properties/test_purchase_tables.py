@@ -11,8 +11,8 @@ from planner.documents.content.blocks import Table, Text
 from planner.documents.printing import build_plan_document
 from planner.documents.register_sheets import materials
 from planner.engine import plan_json
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.purchases import purchases, with_cables_combined
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.purchases import purchases, with_cables_combined
 from tests.documents.conftest import INFO
 from tests.documents.corpus import texts_of
 from tests.support.clusters import any_cluster, for_any_cluster

@@ -20,11 +20,11 @@ from planner.engine import plan_json
 from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.paths import map_parts
 from planner.engine.core.purchase_marking import with_upgrades_marked
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.licenses import split_packs
+from planner.engine.offers.pieces import owned_pieces, priced_quantities
+from planner.engine.offers.purchases import purchases
 from planner.models import Plan as PlanRow, User
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.licenses import split_packs
-from planner.offers.pieces import owned_pieces, priced_quantities
-from planner.offers.purchases import purchases
 from planner.recommendation import recommend
 from planner.services.api_tokens import create_token
 from planner.services.plans.saving import save_with_others

@@ -10,7 +10,7 @@ from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import REPLACEABLE, ChangeRequest
 from planner.designer.planned_changes import ChangeError
 from planner.engine.core.baseline import start_change
-from planner.offers.purchases import purchases
+from planner.engine.offers.purchases import purchases
 from planner.recommendation.completion import design_request
 from planner.recommendation.requested_change import plan_request
 from planner.web.wizard.origins import KEPT, NEW, with_origin

@@ -14,9 +14,9 @@ from planner.documents.open_questions import open_questions
 from planner.documents.proposal.preparation import document, prepare
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.placement.unplaced_vms import certainly_lacks_room
+from planner.engine.offers.clauses import Clause
 from planner.engine.rules import check
 from planner.engine.rules.team_policy import TeamPolicy
-from planner.offers.clauses import Clause
 from planner.web.sharing.plan_overview import plan_overview
 from tests.support.generated import count_cases
 from tests.support.guessed_jobs import (

@@ -11,9 +11,9 @@ from planner.engine.analysis.placement.live_migration import preferred_link
 from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.link_speeds import link_gbps
 from planner.engine.core.paths import change_part, with_value
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.pieces import switch_piece
 from planner.engine.rules import check
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.pieces import switch_piece
 from planner.recommendation import recommend
 from planner.recommendation.requested_change import plan_request
 from tests.recommendation.designs import client_cluster, keys

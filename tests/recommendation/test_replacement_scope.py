@@ -8,8 +8,8 @@ from planner.change_plan import change_plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.engine.core.baseline import retired_devices
+from planner.engine.offers.cable_materials import ROUTES, cable_lines
 from planner.engine.schema import Switch
-from planner.offers.cable_materials import ROUTES, cable_lines
 from planner.recommendation import recommend
 from planner.recommendation.requested_change import plan_request
 from tests.recommendation.designs import client_cluster, faults

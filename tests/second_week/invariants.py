@@ -4,8 +4,8 @@ from datetime import timedelta
 
 from django.utils import timezone
 
+from planner.engine.offers.prices import total
 from planner.models import StepRecord
-from planner.offers.prices import total
 from planner.services.offers.accepted import accepted_order
 from planner.services.offers.released import released_offer
 from tests.support.projects import current_status, reloaded

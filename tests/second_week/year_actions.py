@@ -7,9 +7,9 @@ from datetime import timedelta
 from django.urls import reverse
 
 from planner.engine import plan_json
+from planner.engine.offers.purchases import purchases
 from planner.models import NewDates, Plan as PlanRow
 from planner.models.costs import CostSheet
-from planner.offers.purchases import purchases
 from planner.services.offers.storing import current_offer, read_offer
 from tests.second_week.clock import pass_days
 from tests.second_week.quotes import quote_questions, review_quote, save_quote

@@ -9,8 +9,8 @@ import time_machine
 from planner.change_plan import dated_tasks
 from planner.documents.build_progress import step_progress
 from planner.documents.content.document_info import DocumentInfo
+from planner.engine.offers.schema import Offer
 from planner.engine.schema import ClosedDates
-from planner.offers.schema import Offer
 from planner.services.build_records import mark_tasks_complete
 from planner.services.documents.production import revision_content
 from planner.services.offers.storing import create_offer, save_offer

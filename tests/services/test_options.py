@@ -10,10 +10,10 @@ import pytest
 from django.db.models import QuerySet
 from django.utils import timezone
 
+from planner.engine.offers.options import without_options
+from planner.engine.offers.schema import Offer, Option
 from planner.engine.schema import Client, Requirement
 from planner.models import Event, Guest, Plan as PlanRow
-from planner.offers.options import without_options
-from planner.offers.schema import Offer, Option
 from planner.services.audit_verification import first_broken_revision
 from planner.services.clients import clients, retention
 from planner.services.clients.archive import client_archive

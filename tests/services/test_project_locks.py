@@ -9,9 +9,9 @@ from time import sleep
 import pytest
 from django.db import connection, transaction
 
+from planner.engine.offers.cost_edits import CostEdit
 from planner.engine.rules import TeamPolicy
 from planner.models import Plan as PlanRow, Project
-from planner.offers.cost_edits import CostEdit
 from planner.services.approval import request_review
 from planner.services.company import adopt_company_name
 from planner.services.offers.options import add_option

@@ -1,6 +1,6 @@
 from dataclasses import fields
 
-from planner.offers.schema import Offer
+from planner.engine.offers.schema import Offer
 from planner.services.offers.storing import PARTS
 
 

@@ -9,9 +9,9 @@ from django.urls import reverse
 from planner.designer.planned_changes import add_node
 from planner.engine.core.baseline import start_change
 from planner.engine.core.stored_baseline import starts_from
+from planner.engine.offers.purchases import purchases
 from planner.engine.schema import Client, Requirement
 from planner.models import Guest, Node, Role
-from planner.offers.purchases import purchases
 from planner.recommendation import recommend
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import CannotPlanError, add_option, options_of

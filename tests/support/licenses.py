@@ -5,8 +5,8 @@ from functools import cache
 
 from planner.designer.change_request import read_request
 from planner.designer.quick_start import quick_start
+from planner.engine.offers.licenses import single_licenses
 from planner.engine.schema import OwnedLicenses
-from planner.offers.licenses import single_licenses
 from planner.recommendation.completion import design_request
 
 ASSURED = "software_assurance"

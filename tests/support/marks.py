@@ -10,9 +10,9 @@ from django.test import override_settings
 
 from planner.engine import plan_json
 from planner.engine.core.price_list import ListedPrice
+from planner.engine.offers.schema import Price
 from planner.engine.schema import Client
 from planner.models import Plan as PlanRow, User
-from planner.offers.schema import Price
 from planner.services import sharing
 from planner.services.api_tokens import create_token
 from planner.services.offers.storing import current_offer, read_offer, save_offer

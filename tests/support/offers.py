@@ -8,9 +8,9 @@ from hypothesis import strategies as st
 
 from planner.documents.proposal.languages import LANGUAGES
 from planner.documents.proposal.proposal import complete_offer
-from planner.offers import schema
-from planner.offers.placeholders import placeholders_in
-from planner.offers.schema import Offer
+from planner.engine.offers import schema
+from planner.engine.offers.placeholders import placeholders_in
+from planner.engine.offers.schema import Offer
 from tests.documents.hostile import MARKUP, UNUSUAL
 
 TODAY = datetime.date(2026, 12, 22)

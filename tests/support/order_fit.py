@@ -10,10 +10,10 @@ from planner.engine.analysis.network_layout.cables import port_groups
 from planner.engine.core.known_hardware.adapters import ONBOARD
 from planner.engine.core.ownership import is_owned, with_ownership
 from planner.engine.core.paths import part_at
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.connectors import connector
+from planner.engine.offers.omitted_links import omitted_links
 from planner.engine.schema import Nic, StorageArray, Switch
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.connectors import connector
-from planner.offers.omitted_links import omitted_links
 
 # The ports that take a cable with each connector
 SOCKETS = {

@@ -10,11 +10,11 @@ from planner.designer.quick_start import quick_start
 from planner.documents.deal import deal
 from planner.documents.deal.sold_goods import sold_goods
 from planner.engine.core.baseline import start_change
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.materials import OWNED
-from planner.offers.pieces import priced_quantities
-from planner.offers.schema import Offer
-from planner.offers.sold_materials import Sale
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.materials import OWNED
+from planner.engine.offers.pieces import priced_quantities
+from planner.engine.offers.schema import Offer
+from planner.engine.offers.sold_materials import Sale
 
 ANSWERS = {
     "vms": "8 x 2/6/80",

@@ -9,9 +9,9 @@ from planner.documents.build_plan import build_plan
 from planner.documents.deal.price_lines import suggested_lines
 from planner.documents.proposal.preparation import prepare
 from planner.engine import plan_json
+from planner.engine.offers.schema import Price
 from planner.engine.rules import check
 from planner.engine.schema import RecoveryGroup
-from planner.offers.schema import Price
 from tests.documents.proposal.test_promises import INFO, sections, text_of
 from tests.support.offers import offer_for
 

@@ -21,8 +21,8 @@ from planner import models
 from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.registers import register_workbook
 from planner.engine import plan_json, schema
+from planner.engine.offers import offer_json
 from planner.models import Guest, Membership, Plan as PlanRow, Project, Role, Team
-from planner.offers import offer_json
 from planner.services import comments
 from planner.services.api_tokens import create_token
 from planner.services.client_replies import NewReply, save_reply

@@ -6,16 +6,16 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.importers.vms.inventory import SourceHost
-from planner.offers.licenses import DESKTOPS
-from planner.offers.move_costs import (
+from planner.engine.offers.licenses import DESKTOPS
+from planner.engine.offers.move_costs import (
     by_month,
     move_costs,
     pays_off_in_month,
     totals,
     with_offered_costs,
 )
-from planner.offers.offer_json import InvalidOfferError, dumps, loads
-from planner.offers.schema import DESIGN, Migration, MoveCost, Offer, Phase, Piece, Price
+from planner.engine.offers.offer_json import InvalidOfferError, dumps, loads
+from planner.engine.offers.schema import DESIGN, Migration, MoveCost, Offer, Phase, Piece, Price
 from planner.services.offers.migration import running_costs
 from planner.sizing.licenses import LicensePrices
 from planner.sizing.prices import (

@@ -11,8 +11,8 @@ from planner.documents.chapters.growth import years
 from planner.documents.proposal.english.pieces import price_name
 from planner.documents.proposal.english.stored_prices import is_name_of
 from planner.engine.core.formatting import storage_size
+from planner.engine.offers.schema import Piece
 from planner.engine.rules import check
-from planner.offers.schema import Piece
 from planner.sizing.restarts import restarts
 from planner.web.analysis.capacity_answer import capacity_answer
 from planner.web.design.failure_chart import failure_chart

@@ -8,8 +8,8 @@ from django.db.models import QuerySet
 from django.urls import reverse
 from lxml import html
 
+from planner.engine.offers import offer_json
 from planner.models import Guest, Plan as PlanRow, Role
-from planner.offers import offer_json
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan

@@ -10,7 +10,7 @@ from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.quick_start import quick_start
 from planner.documents.build_progress import step_progress
 from planner.documents.build_steps.handover import rolling_restart
-from planner.offers.schedule import calendar
+from planner.engine.offers.schedule import calendar
 from planner.services.offers.drafts import draft
 from planner.services.offers.finished_tasks import finished_tasks
 from planner.services.offers.storing import current_offer, read_offer

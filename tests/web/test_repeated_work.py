@@ -17,11 +17,11 @@ from planner.documents.proposal.failures import maintenance_outcomes
 from planner.documents.proposal.preparation import prepare
 from planner.engine.analysis.placement import failure_scenarios
 from planner.engine.analysis.placement.after_failure import place_after_failure
+from planner.engine.offers.offer_json import InvalidOfferError
+from planner.engine.offers.prices import total
+from planner.engine.offers.schema import Price
 from planner.engine.rules import check
 from planner.models import Offer, Project
-from planner.offers.offer_json import InvalidOfferError
-from planner.offers.prices import total
-from planner.offers.schema import Price
 from planner.services.clients.clients import client_key
 from planner.services.documents.exports import leave_out
 from planner.services.jobs import register_worker

@@ -10,9 +10,9 @@ from planner.change_plan import dated_tasks
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.work import work_stages
 from planner.engine.core.formatting import TIMES, date
+from planner.engine.offers.materials import OWNED
+from planner.engine.offers.sold_materials import NOT_ORDERED, NOT_SOLD
 from planner.models import Release
-from planner.offers.materials import OWNED
-from planner.offers.sold_materials import NOT_ORDERED, NOT_SOLD
 from planner.services.documents.metadata import document_info
 from planner.services.offers.accepted import accepted_sale, has_empty_order
 from planner.services.offers.differences import design_is_as_ordered, differences

@@ -6,9 +6,9 @@ import pytest
 
 from planner.documents.build_plan import build_plan
 from planner.engine.analysis.backup_storage import backup_tb
+from planner.engine.offers.margin import cost_key
 from planner.engine.rules import check
 from planner.models import Export, Release
-from planner.offers.margin import cost_key
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import save_as_option
 from planner.services.releases import release_plan

@@ -13,7 +13,7 @@ from planner.engine.analysis.capacity.owned_licenses import cores_for_growth
 from planner.engine.core.baseline import devices, renamed_baseline
 from planner.engine.core.ownership import with_ownership
 from planner.engine.core.plan import Plan
-from planner.offers.licenses import license_pieces
+from planner.engine.offers.licenses import license_pieces
 
 # Any result for a running cluster counts as "advice", since another answer could call for more
 # work. "reuse" is a new cluster with some of the client's hardware.

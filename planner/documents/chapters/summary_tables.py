@@ -12,9 +12,9 @@ from planner.engine.analysis.failures.effects import OUTAGE
 from planner.engine.core.formatting import LEVEL_WORDS, and_list, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.offers.purchases import Purchase, purchases, with_cables_combined
 from planner.engine.rules import Report
 from planner.engine.rules.problems import Problem, as_problems
-from planner.offers.purchases import Purchase, purchases, with_cables_combined
 from planner.recommendation import Recommendation, RecommendedChange
 from planner.recommendation.goals import is_order
 

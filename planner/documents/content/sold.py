@@ -2,8 +2,8 @@
 
 from typing import Any, NamedTuple
 
-from planner.offers.materials import Group
-from planner.offers.schema import SidePurchase
+from planner.engine.offers.materials import Group
+from planner.engine.offers.schema import SidePurchase
 
 
 class SoldLine(NamedTuple):

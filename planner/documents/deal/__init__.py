@@ -12,8 +12,8 @@ from planner.documents.deal.recovery_host import recovery_lines
 from planner.documents.deal.software import software_lines
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.materials import OWNED, Material, in_group_order
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.materials import OWNED, Material, in_group_order
 
 
 def deal(plan: Plan, sold: Sold | None = None) -> tuple[Material, ...]:

@@ -4,7 +4,7 @@ import re
 from functools import lru_cache
 
 from planner.documents.deal.kinds import DOMAIN_CONTROLLER, GOODS, PARTS, PURCHASES, WORK
-from planner.offers.schema import Group, Offer, Price, SidePurchase
+from planner.engine.offers.schema import Group, Offer, Price, SidePurchase
 
 KIND_BY_KEYWORDS: dict[str, SidePurchase] = {
     DOMAIN_CONTROLLER: "domain_controller",

@@ -10,14 +10,14 @@ from planner.engine.core.backup import sells_backup, sold_protection
 from planner.engine.core.guest_os import is_desktop, parse_guest_os
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import vms_by_guest
-from planner.offers.bill_of_materials import (
+from planner.engine.offers.bill_of_materials import (
     adds_domain_controller,
     bill_of_materials,
     replication_lines,
 )
-from planner.offers.clusters import clusters_of
-from planner.offers.pieces import buys_hardware, owned_pieces, pieces
-from planner.offers.schema import SidePurchase
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.pieces import buys_hardware, owned_pieces, pieces
+from planner.engine.offers.schema import SidePurchase
 
 CABLES = "Cables and optical transceivers, which you will need to order separately"
 MORE_CABLES = "Any cables and optical transceivers that you do not already have"

@@ -6,8 +6,8 @@ from planner.change_plan.kept_hosts.interim_licenses import interim_cores, uncov
 from planner.engine.analysis.capacity.licenses import CORES_IN_A_PACK
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.plan import Plan
-from planner.offers.clusters import clusters_of
-from planner.offers.materials import Material
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.materials import Material
 
 ITEM = "Windows Server Standard for the migration"
 

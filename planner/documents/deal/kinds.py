@@ -6,11 +6,11 @@ from typing import NamedTuple
 from planner.documents.deal import exclusions, interim_licenses
 from planner.documents.deal.recovery_host import RECOVERY_HOST
 from planner.engine.core.plan import Plan
-from planner.offers.backup_materials import BACKUP_SERVER, SECOND_BACKUP_SERVER
-from planner.offers.clauses import Clause
-from planner.offers.licenses import SMALL_PACK
-from planner.offers.schema import Group, SidePurchase
-from planner.offers.scope_keywords import CONTRADICTED_BY, NO_SERVICE
+from planner.engine.offers.backup_materials import BACKUP_SERVER, SECOND_BACKUP_SERVER
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.licenses import SMALL_PACK
+from planner.engine.offers.schema import Group, SidePurchase
+from planner.engine.offers.scope_keywords import CONTRADICTED_BY, NO_SERVICE
 
 # The keywords search a line in the form "group: name", such as "services: Install SQL Server".
 CABLING = (

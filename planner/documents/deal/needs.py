@@ -12,9 +12,9 @@ from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.vm_origins import new_vm_count
-from planner.offers.clusters import clusters_of
-from planner.offers.materials import OWNED, Material
-from planner.offers.schema import Offer, SidePurchase
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.materials import OWNED, Material
+from planner.engine.offers.schema import Offer, SidePurchase
 
 
 @once_per_plan

@@ -13,7 +13,7 @@ from planner.documents.deal.products import (
 )
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.offers.schema import DESIGN, Offer, Price, SidePurchase
+from planner.engine.offers.schema import DESIGN, Offer, Price, SidePurchase
 
 
 def suggested_lines(offer: Offer, plans: Mapping[str, Plan]) -> Iterator[Price]:

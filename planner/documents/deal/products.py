@@ -13,10 +13,10 @@ from planner.engine.analysis.backup_storage import backup_tb, second_copy_tb
 from planner.engine.analysis.capacity.licenses import MIN_CORES
 from planner.engine.core.formatting import NARROW, and_list, format_rounded, number, storage_size
 from planner.engine.core.plan import Plan
-from planner.offers.backup_materials import BACKUP_SERVER
-from planner.offers.clusters import clusters_of
-from planner.offers.other_servers import SERVER_ROLES, other_server
-from planner.offers.schema import Price, SidePurchase
+from planner.engine.offers.backup_materials import BACKUP_SERVER
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.other_servers import SERVER_ROLES, other_server
+from planner.engine.offers.schema import Price, SidePurchase
 
 PRODUCT_KINDS = (*SERVER_ROLES, *LICENSES)
 # Up to version 1.9.0, only the name said what a price was for, unless somebody had changed it.

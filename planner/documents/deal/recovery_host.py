@@ -18,12 +18,12 @@ from planner.engine.core.formatting import gib, pluralize, storage_size
 from planner.engine.core.labels import system_name, version_name
 from planner.engine.core.plan import VERSIONS, Plan, at_least
 from planner.engine.core.vms import total_load
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.licenses import SMALL_PACK
+from planner.engine.offers.materials import Material, join_details
+from planner.engine.offers.other_servers import other_server
 from planner.engine.schema import Vm
 from planner.engine.schema.fields import Edition
-from planner.offers.clusters import clusters_of
-from planner.offers.licenses import SMALL_PACK
-from planner.offers.materials import Material, join_details
-from planner.offers.other_servers import other_server
 from planner.sizing.licenses import ClusterLicenses
 from planner.sizing.prices import LICENSE_PRICES
 

@@ -10,12 +10,12 @@ from planner.engine.core.labels import version_name
 from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.core.software import sold_software
 from planner.engine.core.vms import vm_by_name
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.licenses import SMALL_PACK
+from planner.engine.offers.materials import Material
+from planner.engine.offers.schema import SidePurchase
 from planner.engine.schema import Software
 from planner.engine.schema.fields import Version
-from planner.offers.clusters import clusters_of
-from planner.offers.licenses import SMALL_PACK
-from planner.offers.materials import Material
-from planner.offers.schema import SidePurchase
 
 MIN_SQL_CORES = 4  # for each VM
 MOBILITY = "with Software Assurance or as a subscription"  # A clustered VM changes hosts.

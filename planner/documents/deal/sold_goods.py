@@ -12,9 +12,9 @@ from planner.engine.core.formatting import TIMES, and_list, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.labels import lower_first
 from planner.engine.core.plan import Plan
-from planner.offers.clusters import clusters_of
-from planner.offers.materials import OWNED, Group, Material
-from planner.offers.schema import Offer, Price, SidePurchase
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.materials import OWNED, Group, Material
+from planner.engine.offers.schema import Offer, Price, SidePurchase
 
 OWN_ITEMS: Group = "Also in the proposal"
 SUPPORT = "Manufacturer support"

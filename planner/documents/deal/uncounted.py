@@ -10,7 +10,7 @@ from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
 from planner.engine.core.plan import Plan
-from planner.offers.pieces import pieces
+from planner.engine.offers.pieces import pieces
 
 
 def may_also_need(plan: Plan, sold: Sold | None = None) -> tuple[str, ...]:

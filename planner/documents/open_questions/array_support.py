@@ -7,8 +7,8 @@ from planner.engine.core.formatting import and_list
 from planner.engine.core.hosted_arrays import physical_arrays
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.offers.array_materials import describe_ports, far_ends
 from planner.engine.schema import StorageArray
-from planner.offers.array_materials import describe_ports, far_ends
 
 ARRAY_SUPPORT = "array-support"
 

@@ -15,11 +15,11 @@ from planner.documents.proposal.visits import as_days, billed_minutes
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import total_load
-from planner.offers.clauses import Clause
-from planner.offers.clusters import clusters_of
-from planner.offers.phases import lacks_days
-from planner.offers.schema import CHANGE_PLAN, ESTIMATE, Phase
-from planner.offers.stored_texts import clause_of
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.phases import lacks_days
+from planner.engine.offers.schema import CHANGE_PLAN, ESTIMATE, Phase
+from planner.engine.offers.stored_texts import clause_of
 
 MINUTES_PER_VM = 30
 DESIGN_SHARE = 1 / 3  # of the time to build and test

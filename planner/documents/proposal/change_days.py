@@ -8,12 +8,12 @@ from planner.change_plan.window_groups import takes_window
 from planner.change_plan.work import BUILD_KINDS
 from planner.documents.proposal.visits import Visit, after_hours_days, visits_for
 from planner.engine.core.plan import Plan
-from planner.offers.clauses import Clause
-from planner.offers.clusters import clusters_of
-from planner.offers.phases import CHANGE_PHASES
-from planner.offers.pieces import buys_hardware
-from planner.offers.schema import CHANGE_PLAN, Offer, Phase
-from planner.offers.stored_texts import phase_clause
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.phases import CHANGE_PHASES
+from planner.engine.offers.pieces import buys_hardware
+from planner.engine.offers.schema import CHANGE_PLAN, Offer, Phase
+from planner.engine.offers.stored_texts import phase_clause
 
 HANDOVER_DAYS = 0.5
 

@@ -17,10 +17,10 @@ from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.health import KINDS
 from planner.engine.core.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.offers.published import FaultOutcome
 from planner.engine.rules import Level
 from planner.engine.rules.checks.operations.health import HEALTH_RULES
 from planner.engine.rules.problems import Problem, as_problems
-from planner.offers.published import FaultOutcome
 
 Status = Literal["resolved", "unconfirmed", "remains", "new"] | FaultOutcome
 OPEN: tuple[Status, ...] = ("unconfirmed", "remains", "new")

@@ -12,8 +12,8 @@ from planner.engine.core.caching import once_per_plan
 from planner.engine.core.host_ports import ports
 from planner.engine.core.lifecycle import versions_after
 from planner.engine.core.plan import Plan
+from planner.engine.offers.pieces import hardware
 from planner.engine.schema import Node, StorageArray, Switch
-from planner.offers.pieces import hardware
 
 
 class Measure(Enum):

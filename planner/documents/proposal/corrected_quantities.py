@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping
 from planner.documents.proposal.english.words import quantity
 from planner.engine.core.formatting import number
 from planner.engine.core.plan import Plan
-from planner.offers.same_product import counted_as_sold
-from planner.offers.schema import DESIGN, Offer, Piece, SidePurchase
+from planner.engine.offers.same_product import counted_as_sold
+from planner.engine.offers.schema import DESIGN, Offer, Piece, SidePurchase
 
 
 def corrected_quantities(

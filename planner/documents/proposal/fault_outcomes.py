@@ -9,8 +9,8 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.health import current_faults, is_minor
 from planner.engine.core.lasting_faults import subject_after
 from planner.engine.core.plan import Plan
+from planner.engine.offers.published import FaultOutcome
 from planner.engine.schema import Observation
-from planner.offers.published import FaultOutcome
 
 
 def repair_tasks(plan: Plan) -> dict[Observation, Task]:

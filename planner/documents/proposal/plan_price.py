@@ -12,9 +12,9 @@ from planner.documents.proposal.languages import LANGUAGES
 from planner.engine.core.faults import ArgumentError
 from planner.engine.core.money import MAX_CENTS
 from planner.engine.core.plan import Plan
-from planner.offers import prices
-from planner.offers.licenses import SMALL_PACK
-from planner.offers.schema import Offer, Price
+from planner.engine.offers import prices
+from planner.engine.offers.licenses import SMALL_PACK
+from planner.engine.offers.schema import Offer, Price
 
 ONLY = "A"  # the key of the only option
 

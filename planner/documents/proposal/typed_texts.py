@@ -3,9 +3,9 @@
 from collections.abc import Iterable, Iterator
 
 from planner.engine.core.plan import Plan
-from planner.offers.clusters import clusters_of
-from planner.offers.placeholders import standard_fields
-from planner.offers.schema import OWN_TERMS, Offer
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.placeholders import standard_fields
+from planner.engine.offers.schema import OWN_TERMS, Offer
 
 
 def typed_texts(offer: Offer, plans: Iterable[Plan]) -> list[str]:

@@ -11,7 +11,7 @@ from planner.documents.proposal.migration_issues import migration_issues
 from planner.engine.core.formatting import hours
 from planner.engine.core.name_ranges import abbreviate_names
 from planner.engine.core.plan import Plan
-from planner.offers.schema import Migration, MoveWave, Offer
+from planner.engine.offers.schema import Migration, MoveWave, Offer
 from planner.vm_moves.choices import chosen_method, rollback_days
 from planner.vm_moves.methods import METHODS
 from planner.vm_moves.obstacles import BLOCKED

@@ -6,8 +6,8 @@ from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.grouping import by_key
 from planner.engine.core.name_series import next_name
 from planner.engine.core.plan import Plan
+from planner.engine.offers.adapter_materials import ports_to_order, used_cards
 from planner.engine.schema import Nic
-from planner.offers.adapter_materials import ports_to_order, used_cards
 
 
 def with_cards_as_ordered(before: Plan, after: Plan) -> Plan:

@@ -27,9 +27,9 @@ from planner.engine.core.known_hardware.tables import VENDOR_NAMES
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts, names_in, parts_at, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.offers.licenses import CORES_IN_A_PACK
 from planner.engine.rules import Finding
 from planner.engine.schema import Nic, Node, Processor
-from planner.offers.licenses import CORES_IN_A_PACK
 from planner.recommendation.change import (
     Option,
     Outcome,

@@ -28,8 +28,8 @@ from planner.engine.core.known_hardware.adapters import ONBOARD
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import map_parts
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.offers.adapter_materials import ports_to_order
 from planner.engine.schema import Nic, Node
-from planner.offers.adapter_materials import ports_to_order
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.costs import card_cost
 from planner.recommendation.goals import has_two_ports_with_iscsi

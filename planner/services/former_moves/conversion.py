@@ -11,12 +11,12 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.quantities import GB_PER_GIB
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.sources import with_sources
+from planner.engine.offers.offer_json import InvalidOfferError
+from planner.engine.offers.schema import Offer
 from planner.engine.schema import MaintenanceWindow, MigrationChoices, VmSource
 from planner.engine.schema.migration import MAX_ROLLBACK_DAYS
 from planner.engine.schema.work import MAX_COPY_RATE, Weekday
 from planner.models import Plan as PlanRow
-from planner.offers.offer_json import InvalidOfferError
-from planner.offers.schema import Offer
 from planner.services.former_moves.schedule import THURSDAY
 from planner.services.former_moves.settings import USUAL, WaveSettings, wave_settings
 from planner.services.former_moves.waves import FormerWave, former_period, former_waves

@@ -14,9 +14,9 @@ from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.scenario import is_from_hyper_v
+from planner.engine.offers.schedule import calendar, scale_migration, with_dates
+from planner.engine.offers.schema import Offer
 from planner.models import Plan as PlanRow
-from planner.offers.schedule import calendar, scale_migration, with_dates
-from planner.offers.schema import Offer
 from planner.services.former_moves.groups import propose_groups
 from planner.services.former_moves.packing import plan_waves
 from planner.services.former_moves.schedule import MovePeriod, wave_days

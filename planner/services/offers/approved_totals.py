@@ -3,8 +3,8 @@
 from typing import NamedTuple
 
 from planner.documents.proposal.english.words import money
+from planner.engine.offers.prices import Totals
 from planner.models import OfferRevision, Review
-from planner.offers.prices import Totals
 from planner.services.approval import approvals
 from planner.services.offers.drafts import Draft
 

@@ -5,9 +5,9 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from planner.engine.core.price_list import ListedPrice
+from planner.engine.offers.labor import billed_by
+from planner.engine.offers.schema import Offer
 from planner.models import Plan as PlanRow
-from planner.offers.labor import billed_by
-from planner.offers.schema import Offer
 from planner.services.company import company_of
 from planner.services.offer_defaults import (
     PRICE_LIST,

@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from planner.engine.offers.prices import total
+from planner.engine.offers.schema import Offer
 from planner.models import Plan as PlanRow, User
-from planner.offers.prices import total
-from planner.offers.schema import Offer
 from planner.services.offers.accepted import accepted_order
 from planner.services.offers.drafts import Draft, draft
 from planner.services.offers.options import offers_assessment

@@ -7,14 +7,14 @@ from planner.documents.proposal.english.words import (
     money,
     total_label,
 )
-from planner.models import Order
-from planner.offers.prices import (
+from planner.engine.offers.prices import (
     PriceLine,
     discounted_sums,
     optional_lines,
     with_tax,
 )
-from planner.offers.schema import Offer
+from planner.engine.offers.schema import Offer
+from planner.models import Order
 
 
 def ordered_lines(offer: Offer, order: Order) -> list[PriceLine]:

@@ -59,14 +59,14 @@ from planner.documents.proposal.preparation import gather_facts
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.analysis.failures import FailureResult
 from planner.engine.core.plan import Plan
+from planner.engine.offers import offer_json
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.clusters import plan_of_clusters
+from planner.engine.offers.prices import total
+from planner.engine.offers.schedule import PlannedPhase, calendar, with_dates
+from planner.engine.offers.schema import Chapter, EditedChapter, Offer
+from planner.engine.offers.stored_texts import clause_of
 from planner.models import Release, Revision
-from planner.offers import offer_json
-from planner.offers.clauses import Clause
-from planner.offers.clusters import plan_of_clusters
-from planner.offers.prices import total
-from planner.offers.schedule import PlannedPhase, calendar, with_dates
-from planner.offers.schema import Chapter, EditedChapter, Offer
-from planner.offers.stored_texts import clause_of
 from planner.services.client_confirmations import ConfirmedValues, values_stated_by
 from planner.services.plans.stored_plan import load_revision, plan_with
 

@@ -9,9 +9,9 @@ from django.utils import timezone
 
 from planner.documents.content.document_info import DocumentInfo
 from planner.engine.core.plan import Plan
+from planner.engine.offers.schema import Offer
 from planner.engine.schema import OwnWork
 from planner.models import Plan as PlanRow, Release
-from planner.offers.schema import Offer
 from planner.services.offers.released import offer_in
 from planner.services.offers.storing import offer_at
 from planner.services.plans.stored_plan import load_revision

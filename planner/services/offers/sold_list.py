@@ -4,8 +4,8 @@ from planner.documents.content.sold import Sold
 from planner.documents.deal.sold_goods import for_cluster, sold_goods
 from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.languages import LANGUAGES
+from planner.engine.offers.options import without_options
 from planner.models import Plan as PlanRow
-from planner.offers.options import without_options
 from planner.services.offers.accepted import order_for, ordered_goods
 from planner.services.offers.options import plan_for_offer
 from planner.services.offers.schedule import saved_offer

@@ -5,8 +5,8 @@ from dataclasses import replace
 from typing import Any
 
 from planner.engine.core.countries import country_of
+from planner.engine.offers.schema import Offer, Tax
 from planner.models import CompanyDetails
-from planner.offers.schema import Offer, Tax
 
 SECOND_TAX = ("second_tax_name", "second_tax_percent", "second_tax_on")
 

@@ -11,26 +11,26 @@ from planner.documents.proposal.change_days import (
     suggested_phases,
 )
 from planner.engine.core.plan import Plan
-from planner.models import (
-    Offer as StoredOffer,
-    Plan as PlanRow,
-    Team,
-)
-from planner.offers.clauses import Clause
-from planner.offers.clusters import clusters_of
-from planner.offers.phases import (
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.phases import (
     are_changes,
     default_phases,
     job_kind,
     with_vm_phase,
 )
-from planner.offers.schedule import with_default_weeks
-from planner.offers.schema import (
+from planner.engine.offers.schedule import with_default_weeks
+from planner.engine.offers.schema import (
     Migration,
     Offer,
     Phase,
 )
-from planner.offers.stored_texts import clause_of, phase_clause
+from planner.engine.offers.stored_texts import clause_of, phase_clause
+from planner.models import (
+    Offer as StoredOffer,
+    Plan as PlanRow,
+    Team,
+)
 from planner.services.offers.options import offers_plan, plan_for_offer
 from planner.services.offers.storing import read_offer
 

@@ -14,9 +14,9 @@ from planner.engine.core.pending_purchases import (
 from planner.engine.core.plan import Plan
 from planner.engine.core.purchase_marks import as_delivered
 from planner.engine.core.stored_baseline import starts_from
+from planner.engine.offers.pieces import pieces
+from planner.engine.offers.schema import Piece
 from planner.models import Plan as PlanRow, User
-from planner.offers.pieces import pieces
-from planner.offers.schema import Piece
 
 
 def is_more_than_correction(today: Plan, plan: Plan) -> bool:

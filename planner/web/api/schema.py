@@ -4,7 +4,7 @@ import json
 from typing import Any
 
 from planner.engine import plan_json
-from planner.offers.schema import Offer
+from planner.engine.offers.schema import Offer
 from planner.web.api.schemas import REF, Problem, QuickStartAnswers
 from planner.web.middleware import PROBLEM_TYPES
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
 from planner.change_plan import ChangePlan
-from planner.offers.schedule import Calendar
+from planner.engine.offers.schedule import Calendar
 
 Span = tuple[datetime.date, datetime.date]
 UNPROTECTED = {"existing": "No failover on the hosts", "cluster": "No failover in the cluster"}

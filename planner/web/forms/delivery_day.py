@@ -6,8 +6,8 @@ from django import forms
 from django.utils import timezone
 
 from planner.engine.core.formatting import date
+from planner.engine.offers.schedule import calendar
 from planner.models import Plan as PlanRow
-from planner.offers.schedule import calendar
 from planner.services.offers.released import told_offer
 from planner.services.projects.orders import too_early
 from planner.services.proposal_links import versions_of

@@ -3,7 +3,7 @@
 from django import forms
 
 from planner.engine.core.countries import has_two_taxes
-from planner.offers.schema import MAX_TAX_NAME
+from planner.engine.offers.schema import MAX_TAX_NAME
 
 
 def tax_name_field(

@@ -8,7 +8,7 @@ from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
-from planner.offers.offer_json import InvalidOfferError
+from planner.engine.offers.offer_json import InvalidOfferError
 from planner.services.offers.accepted import is_accepted
 from planner.services.offers.storing import (
     OfferConflictError,

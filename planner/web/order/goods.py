@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterable
 
 from planner.engine.core.formatting import and_list, pluralize
-from planner.offers.materials import OWNED, Material
+from planner.engine.offers.materials import OWNED, Material
 
 DEVICES = {  # by ``Piece.kind`` or ``Material.supplies``
     "server": ("server", "servers"),

@@ -14,11 +14,17 @@ from planner.documents.proposal.languages import LANGUAGES
 from planner.documents.proposal.proposal import complete_offer, earliest_dates
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.offers.move_costs import (
+    OFFERED,
+    move_costs,
+    pays_off_in_month,
+    totals,
+    unpriced_costs,
+)
+from planner.engine.offers.phases import MIGRATION
+from planner.engine.offers.schema import MoveCost, Offer
+from planner.engine.offers.task_dates import published_task_dates
 from planner.models import Plan as PlanRow
-from planner.offers.move_costs import OFFERED, move_costs, pays_off_in_month, totals, unpriced_costs
-from planner.offers.phases import MIGRATION
-from planner.offers.schema import MoveCost, Offer
-from planner.offers.task_dates import published_task_dates
 from planner.services.move_overview import is_from_vmware
 from planner.services.moves import stored_move
 from planner.services.offer_defaults import new_offer

@@ -7,7 +7,7 @@ from difflib import SequenceMatcher
 from planner.documents.proposal.edits.passages import Passage
 from planner.documents.proposal.edits.rewriting import Edits, find_successor
 from planner.documents.proposal.english.chapters import TITLES
-from planner.offers.schema import Edit
+from planner.engine.offers.schema import Edit
 from planner.services.offers.drafts import Draft
 
 

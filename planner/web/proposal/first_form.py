@@ -1,10 +1,10 @@
 """The proposal that the editor shows before the first save, and that save's guards."""
 
 from planner.designer.running_cluster import is_description
+from planner.engine.offers import offer_json
+from planner.engine.offers.schedule import without_phase_dates
+from planner.engine.offers.schema import Offer
 from planner.models import Offer as StoredOffer, Plan as PlanRow, User
-from planner.offers import offer_json
-from planner.offers.schedule import without_phase_dates
-from planner.offers.schema import Offer
 from planner.services.offers.first_offer import first_offer
 from planner.services.offers.storing import OfferConflictError, create_offer, current_offer
 from planner.services.projects.status_cache import status_of

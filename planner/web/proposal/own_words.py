@@ -6,8 +6,8 @@ from django import forms
 
 from planner.documents.proposal.english.chapters import TITLES, chapter_titles
 from planner.documents.proposal.english.opening import suggested_opening
+from planner.engine.offers.schema import Offer
 from planner.engine.schema.work import MAX_TEXT_LENGTH
-from planner.offers.schema import Offer
 from planner.services.offers.drafts import Draft
 from planner.web.own_work import text_field
 

@@ -6,8 +6,8 @@ from django import forms
 from django.http import QueryDict
 
 from planner.documents.proposal.edits.passages import CHAPTERS
+from planner.engine.offers.schema import MAX_EDITS, Edit, Offer
 from planner.engine.schema.work import MAX_TEXT_LENGTH
-from planner.offers.schema import MAX_EDITS, Edit, Offer
 from planner.web.own_work import text_field
 from planner.web.proposal.edit_list import passage_key
 

@@ -8,9 +8,9 @@ from django.http import QueryDict
 
 from planner.engine.core.money import cents_text
 from planner.engine.core.plan import Plan
-from planner.offers.margin import cost_key
-from planner.offers.same_product import same_products
-from planner.offers.schema import Offer, Piece, Price
+from planner.engine.offers.margin import cost_key
+from planner.engine.offers.same_product import same_products
+from planner.engine.offers.schema import Offer, Piece, Price
 
 PREFIX = "price-"
 

@@ -6,8 +6,8 @@ from planner.documents.proposal.english.concerns import CONCERNS
 from planner.documents.proposal.english.words import sentence
 from planner.engine.core.amounts import AmountReader
 from planner.engine.core.quantities import Period, Quantity
-from planner.offers.client_request import LEASE_BASIS, MAX_TERM_MONTHS, ClientRequest
-from planner.offers.schema import Offer
+from planner.engine.offers.client_request import LEASE_BASIS, MAX_TERM_MONTHS, ClientRequest
+from planner.engine.offers.schema import Offer
 from planner.web.forms.fields import read_count, show_number
 from planner.web.proposal.fields import MONEY, Kind
 

@@ -6,11 +6,11 @@ from django import forms
 
 from planner.documents.proposal.english.scope import printed_exclusion
 from planner.documents.proposal.english.standard_texts import TEXTS
-from planner.offers.clauses import Clause
-from planner.offers.phases import are_existing
-from planner.offers.schema import Offer, Scope
-from planner.offers.scope import vm_work
-from planner.offers.tailoring import Tailoring
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.phases import are_existing
+from planner.engine.offers.schema import Offer, Scope
+from planner.engine.offers.scope import vm_work
+from planner.engine.offers.tailoring import Tailoring
 from planner.services.offers.drafts import Draft
 from planner.web.proposal.fields import LINES
 

@@ -8,11 +8,11 @@ from planner.documents.proposal.change_days import (
     with_current_days,
 )
 from planner.engine.core.plan import Plan
-from planner.offers.phases import with_vm_phase
-from planner.offers.placeholders import map_standard_texts, standard_fields
-from planner.offers.schema import Duties, Migration, Offer
-from planner.offers.stored_texts import with_current_wording
-from planner.offers.tailoring import tailoring_for
+from planner.engine.offers.phases import with_vm_phase
+from planner.engine.offers.placeholders import map_standard_texts, standard_fields
+from planner.engine.offers.schema import Duties, Migration, Offer
+from planner.engine.offers.stored_texts import with_current_wording
+from planner.engine.offers.tailoring import tailoring_for
 
 
 class PrintedWording:

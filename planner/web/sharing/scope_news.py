@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from planner.engine.core.formatting import and_list
-from planner.offers.schema import Duties, Offer
-from planner.offers.stored_texts import with_current_wording
+from planner.engine.offers.schema import Duties, Offer
+from planner.engine.offers.stored_texts import with_current_wording
 
 TERMS = {
     "payments": "payment",

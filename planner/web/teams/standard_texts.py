@@ -9,8 +9,8 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods
 
 from planner.engine.core.formatting import pluralize
+from planner.engine.offers.placeholders import PLACEHOLDERS
 from planner.models import StandardText, Team
-from planner.offers.placeholders import PLACEHOLDERS
 from planner.services import standard_texts
 from planner.services.standard_texts import OWN_TERM_KINDS, Kind
 from planner.web.forms.fields import labeled_errors

@@ -22,11 +22,17 @@ from planner.engine.core.formatting import (
 from planner.engine.core.grouping import by_key
 from planner.engine.core.hardware import model_name
 from planner.engine.core.plan import Plan
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.licenses import (
+    CORES_IN_A_PACK,
+    DESKTOPS,
+    is_pack,
+    single_licenses,
+    split_packs,
+)
+from planner.engine.offers.pieces import BUSES, MEDIA, has_pool, switch_piece
+from planner.engine.offers.schema import Piece
 from planner.engine.schema import Hba, Nic, Node, StorageArray
-from planner.offers.clusters import clusters_of
-from planner.offers.licenses import CORES_IN_A_PACK, DESKTOPS, is_pack, single_licenses, split_packs
-from planner.offers.pieces import BUSES, MEDIA, has_pool, switch_piece
-from planner.offers.schema import Piece
 from planner.web.wizard.origins import KEPT, NEW, origin_of
 
 PartCounts = Counter[str]  # the number of parts with each description

@@ -7,10 +7,10 @@ from planner.documents.proposal.english.words import money
 from planner.documents.proposal.hardware_prices import plan_prices
 from planner.documents.proposal.languages import LANGUAGES
 from planner.engine.core.device_ids import with_keys_updated
+from planner.engine.offers.pieces import with_times_sign
+from planner.engine.offers.prices import lines_of, total
+from planner.engine.offers.schema import Offer, Piece
 from planner.models import User
-from planner.offers.pieces import with_times_sign
-from planner.offers.prices import lines_of, total
-from planner.offers.schema import Offer, Piece
 from planner.services.offer_defaults import known_prices, with_known_prices
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer

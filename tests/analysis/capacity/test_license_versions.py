@@ -3,9 +3,9 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.chapters.licenses import by_failures
+from planner.engine.offers.licenses import license_pieces
 from planner.engine.rules.checks.nodes.licensing import guests_newer_than_license
 from planner.engine.schema import Processor
-from planner.offers.licenses import license_pieces
 from tests.support.builders import a_node, a_plan, a_vm
 
 DATACENTER = "Windows Server Datacenter"

@@ -17,7 +17,7 @@ from clusterwright import quick_start
 from planner import __version__, models
 from planner.engine.analysis.waves import MoveRules
 from planner.engine.importers.vms.inventory import Inventory, SourceDisk, SourceHost, SourceVm
-from planner.offers.prices import total
+from planner.engine.offers.prices import total
 from planner.services import api_tokens, worker
 from planner.services.build_records import mark_tasks_complete
 from planner.services.move_overview import move_overview

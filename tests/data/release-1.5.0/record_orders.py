@@ -6,7 +6,7 @@ from pathlib import Path
 
 from clusterwright import quick_start
 from planner.engine import plan_json
-from planner.offers.pieces import priced_quantities
+from planner.engine.offers.pieces import priced_quantities
 
 VMS = "DC: 2 x 2/4/60; App: 8 x 2/8/100; SQL: 2 x 4/32/400"
 ANSWERS = {

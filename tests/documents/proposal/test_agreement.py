@@ -9,9 +9,9 @@ from planner.documents.proposal.english.basis import exclusions
 from planner.documents.proposal.english.offered_work import client_duties, offered_work
 from planner.documents.proposal.english.work_summary import price_coverage
 from planner.documents.proposal.preparation import prepare
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.schema import Price
 from planner.engine.schema import OwnWork, TaskEdit
-from planner.offers.clauses import Clause
-from planner.offers.schema import Price
 from tests.documents.proposal.reading import plain
 from tests.documents.proposal.test_first_page import migration, repair, replacement, with_named_vms
 from tests.documents.proposal.test_migration_tasks import moving

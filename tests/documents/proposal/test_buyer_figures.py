@@ -9,8 +9,8 @@ from planner.documents.content.blocks import Callout, Figure, Table
 from planner.documents.proposal.english.risks import CONSEQUENCE_OF
 from planner.documents.proposal.preparation import prepare
 from planner.engine.analysis.capacity.volume_space import used_gib_by_volume
+from planner.engine.offers.schema import Duties, Option, Situation
 from planner.engine.rules import RULES
-from planner.offers.schema import Duties, Option, Situation
 from tests.documents.conftest import example
 from tests.documents.proposal.test_promises import INFO, sections, sixty_vms, text_of
 from tests.support.offers import offer_for

@@ -15,10 +15,10 @@ from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.proposal.english.work_exclusions import USUAL_OMISSION
 from planner.documents.proposal.preparation import gather_facts
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.offers import offer_json
+from planner.engine.offers.schema import Question
 from planner.engine.rules import check
 from planner.engine.schema import TaskEdit
-from planner.offers import offer_json
-from planner.offers.schema import Question
 from tests.recommendation.test_guesses import printed, running
 from tests.support.guessed_jobs import INFO, proposal_of
 from tests.support.kept_hosts import one_kept_host

@@ -11,10 +11,10 @@ from planner.documents.proposal.english.opening import suggested_opening
 from planner.documents.proposal.preparation import document, prepare, remarks
 from planner.documents.rack_space import rack_need
 from planner.engine.core.paths import with_value
+from planner.engine.offers import offer_json
+from planner.engine.offers.clusters import plan_of_clusters
 from planner.engine.rules import Level, check
 from planner.engine.schema import OtherServer
-from planner.offers import offer_json
-from planner.offers.clusters import plan_of_clusters
 from tests.documents.proposal.test_promises import INFO, text_of
 from tests.support.offers import offer_for
 from tests.support.requests import (

@@ -14,12 +14,12 @@ from planner.documents.proposal.english.scope import with_scope
 from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.english.words import amount
 from planner.documents.proposal.preparation import document, prepare, price_workbook
+from planner.engine.offers import offer_json
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.payments import amounts
+from planner.engine.offers.prices import lines_of, sums, total
+from planner.engine.offers.schema import Buyer, Duties, Offer, Option, Price, Provider, Term
 from planner.engine.schema import Quorum, Vm, Witness
-from planner.offers import offer_json
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.payments import amounts
-from planner.offers.prices import lines_of, sums, total
-from planner.offers.schema import Buyer, Duties, Offer, Option, Price, Provider, Term
 from tests.support.builders import a_node, a_plan, example
 from tests.support.guessed_jobs import facts_of
 from tests.support.offers import offer_for

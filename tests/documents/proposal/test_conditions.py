@@ -13,9 +13,9 @@ from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.preparation import prepare
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.analysis.placement.tolerance import placement_tolerance
+from planner.engine.offers.schema import Contact, Option, Provider
 from planner.engine.rules import check
 from planner.engine.schema import RecoveryGroup, Requirement
-from planner.offers.schema import Contact, Option, Provider
 from tests.documents.conftest import example
 from tests.documents.proposal.test_buyer_figures import whole
 from tests.documents.proposal.test_promises import INFO, sections, sixty_vms, text_of

@@ -11,9 +11,9 @@ from planner.documents.proposal.change_effects import Impact, failure_changes
 from planner.documents.proposal.english.solution import solution
 from planner.engine.core.baseline import start_change
 from planner.engine.core.host_ports import is_direct
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.schema import Offer, Option, Price
 from planner.engine.schema import MaintenanceWindow, OwnWork
-from planner.offers.clauses import Clause
-from planner.offers.schema import Offer, Option, Price
 from planner.recommendation import recommend
 from planner.services.offers.quantities import with_change
 from tests.documents.proposal.test_promises import text_of

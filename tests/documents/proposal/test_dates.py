@@ -11,9 +11,9 @@ from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.proposal.preparation import remarks
 from planner.engine.core.baseline import start_change
+from planner.engine.offers import offer_json
+from planner.engine.offers.schema import Offer, Phase
 from planner.engine.schema import ClosedDates, OwnWork
-from planner.offers import offer_json
-from planner.offers.schema import Offer, Phase
 from planner.services.offers.page_content import load_released_proposal
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan

@@ -10,12 +10,12 @@ from planner.change_plan import change_plan
 from planner.documents.proposal.change_days import suggested_days
 from planner.documents.proposal.languages import LANGUAGES
 from planner.documents.proposal.proposal import complete_offer
+from planner.engine.offers import offer_json
+from planner.engine.offers.clusters import plan_of_clusters
+from planner.engine.offers.phases import CHANGE_PHASES, MIGRATION
+from planner.engine.offers.prices import total
+from planner.engine.offers.schema import Offer, Option
 from planner.engine.schema import MaintenanceWindow, OwnWork, TaskEdit
-from planner.offers import offer_json
-from planner.offers.clusters import plan_of_clusters
-from planner.offers.phases import CHANGE_PHASES, MIGRATION
-from planner.offers.prices import total
-from planner.offers.schema import Offer, Option
 from planner.services.offers.quantities import with_change, with_option
 from tests.change_plan.test_repairs import more_memory
 from tests.support.faults import NODE_DOWN

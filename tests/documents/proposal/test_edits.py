@@ -7,8 +7,8 @@ import pytest
 from planner.documents.content.blocks import Bullets, Callout, Panel, Panels, Strong, Text
 from planner.documents.proposal.edits.passages import ChapterWalk, Passage
 from planner.documents.proposal.edits.rewriting import Edits, find_outdated, follow_rewording
-from planner.offers import offer_json
-from planner.offers.schema import Edit
+from planner.engine.offers import offer_json
+from planner.engine.offers.schema import Edit
 
 SERVERS = "Each server has 256 GiB of memory."
 

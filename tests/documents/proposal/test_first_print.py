@@ -26,12 +26,21 @@ from planner.documents.proposal.preparation import (
 )
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.core.paths import with_value
+from planner.engine.offers import offer_json
+from planner.engine.offers.move_costs import totals
+from planner.engine.offers.prices import sums, total
+from planner.engine.offers.schema import (
+    Edit,
+    Migration,
+    MoveCost,
+    Price,
+    Question,
+    Scope,
+    Situation,
+    Term,
+)
 from planner.engine.rules import check
 from planner.engine.schema import ClosedDates, OwnWork, Witness
-from planner.offers import offer_json
-from planner.offers.move_costs import totals
-from planner.offers.prices import sums, total
-from planner.offers.schema import Edit, Migration, MoveCost, Price, Question, Scope, Situation, Term
 from planner.services.offers.page_content import ProposalContent
 from tests.documents.corpus import texts_of
 from tests.documents.proposal.reading import plain, sheet

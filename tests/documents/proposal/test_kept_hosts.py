@@ -18,10 +18,10 @@ from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.preparation import remarks
 from planner.engine.core.formatting import date, storage_size
 from planner.engine.core.paths import with_value
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.phases import PHASES
+from planner.engine.offers.schema import Migration, MoveWave, Offer, Scope
 from planner.engine.schema import TaskEdit
-from planner.offers.clauses import Clause
-from planner.offers.phases import PHASES
-from planner.offers.schema import Migration, MoveWave, Offer, Scope
 from planner.vmware.listed_waves import listed_waves
 from tests.change_plan.migrations import with_work
 from tests.documents.proposal.test_own_tasks import client_page

@@ -7,9 +7,9 @@ import pytest
 from planner.documents.proposal.english.prices import prices
 from planner.documents.proposal.plan_price import price_plan
 from planner.documents.proposal.preparation import prepare
-from planner.offers import offer_json
-from planner.offers.prices import lines_of, sums
-from planner.offers.schema import Price
+from planner.engine.offers import offer_json
+from planner.engine.offers.prices import lines_of, sums
+from planner.engine.offers.schema import Price
 from tests.documents.proposal.test_promises import INFO, text_of
 from tests.support.licenses import ASSURED, changed, cluster, owning, running
 from tests.support.offers import CENTS, offer_for

@@ -16,11 +16,11 @@ from planner.documents.proposal.preparation import prepare, remarks
 from planner.documents.proposal.proposal import earliest_dates, with_schedule
 from planner.engine import plan_json
 from planner.engine.core.formatting import hours
+from planner.engine.offers import offer_json
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.clusters import plan_of_clusters
+from planner.engine.offers.schema import Migration, MoveWave, Offer, Phase, Scope
 from planner.engine.schema import Application, MaintenanceWindow, MigrationChoices, OldHost, OwnWork
-from planner.offers import offer_json
-from planner.offers.clauses import Clause
-from planner.offers.clusters import plan_of_clusters
-from planner.offers.schema import Migration, MoveWave, Offer, Phase, Scope
 from tests.change_plan.migrations import vm
 from tests.documents.proposal.reading import word_text
 from tests.documents.proposal.test_own_tasks import client_page

@@ -5,9 +5,9 @@ from dataclasses import replace
 from planner.documents.content.blocks import Callout, KeyFigures, Table
 from planner.documents.proposal.english.comparison import FAILURES
 from planner.documents.proposal.english.words import money, sentence
-from planner.offers.options import without_options
-from planner.offers.prices import total
-from planner.offers.schema import Offer, Option
+from planner.engine.offers.options import without_options
+from planner.engine.offers.prices import total
+from planner.engine.offers.schema import Offer, Option
 from tests.documents.proposal.test_commercial_terms import TWO, line, prepared
 from tests.documents.proposal.test_promises import sections, sixty_vms, text_of
 from tests.documents.proposal.test_worst_cases import with_memory

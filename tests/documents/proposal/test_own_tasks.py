@@ -11,8 +11,8 @@ from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.importers.dates import read_date
+from planner.engine.offers import offer_json
 from planner.engine.schema import MaintenanceWindow, OwnTask, OwnWork, TaskEdit
-from planner.offers import offer_json
 from planner.services.offers.page_content import ProposalContent
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.proposal.test_running_cluster import improved, prepared

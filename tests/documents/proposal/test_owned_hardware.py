@@ -13,14 +13,14 @@ from planner.documents.proposal.failure_lines import failure_lines
 from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.preparation import prepare
 from planner.engine.core.plan_templates import for_other_clients
+from planner.engine.offers import offer_json
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.materials import OWNED
+from planner.engine.offers.pieces import pieces
+from planner.engine.offers.prices import sums, total
+from planner.engine.offers.schema import Offer, Price
 from planner.engine.schema import Requirement
-from planner.offers import offer_json
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.clauses import Clause
-from planner.offers.materials import OWNED
-from planner.offers.pieces import pieces
-from planner.offers.prices import sums, total
-from planner.offers.schema import Offer, Price
 from planner.web.wizard.hardware_changes import describe_hardware
 from tests.documents.proposal.test_promises import INFO
 from tests.support.builders import example

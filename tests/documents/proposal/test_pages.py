@@ -11,8 +11,8 @@ from planner.designer.quick_start import quick_start
 from planner.documents.content.blocks import Text
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.preparation import document, prepare
+from planner.engine.offers.schema import Price
 from planner.engine.rules import check
-from planner.offers.schema import Price
 from planner.recommendation import recommend
 from tests.documents.proposal.reading import plain
 from tests.support.builders import EXAMPLES, example

@@ -8,11 +8,11 @@ from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.hardware_prices import with_pieces
 from planner.documents.proposal.preparation import prepare
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.offers import offer_json
+from planner.engine.offers.prices import total
+from planner.engine.offers.schema import Price, Term
+from planner.engine.offers.stored_texts import clause_of
 from planner.engine.schema import Hba, Nic, Node
-from planner.offers import offer_json
-from planner.offers.prices import total
-from planner.offers.schema import Price, Term
-from planner.offers.stored_texts import clause_of
 from tests.documents.conftest import example
 from tests.documents.proposal.test_promises import INFO, sections, text_of
 from tests.support.offers import offer_for

@@ -11,8 +11,8 @@ from planner.documents.proposal.english.risks import risks
 from planner.documents.proposal.english.situation import vms_in_scope
 from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.preparation import prepare
-from planner.offers.phases import ASSESSMENT_PHASES, MIGRATION
-from planner.offers.schema import Duties, Migration, Offer, Phase, Price, Situation, Term
+from planner.engine.offers.phases import ASSESSMENT_PHASES, MIGRATION
+from planner.engine.offers.schema import Duties, Migration, Offer, Phase, Price, Situation, Term
 from tests.documents.conftest import example
 from tests.documents.proposal.test_buyer_figures import whole
 from tests.documents.proposal.test_commercial_terms import prepared

@@ -14,10 +14,10 @@ from planner.documents.proposal.english.standard_texts import TEXTS
 from planner.documents.proposal.preparation import document, prepare
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.failures.effects import OUTAGE
+from planner.engine.offers.move_costs import YEARLY, move_costs
+from planner.engine.offers.schedule import with_default_weeks
+from planner.engine.offers.schema import Migration, MoveWave, Offer, Price, Situation
 from planner.engine.schema import Quorum, Witness
-from planner.offers.move_costs import YEARLY, move_costs
-from planner.offers.schedule import with_default_weeks
-from planner.offers.schema import Migration, MoveWave, Offer, Price, Situation
 from planner.vm_moves.methods import METHODS
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.conftest import example

@@ -24,9 +24,9 @@ from planner.documents.proposal.preparation import prepare, remarks
 from planner.engine import plan_json
 from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.paths import with_value
+from planner.engine.offers import offer_json
+from planner.engine.offers.schema import Offer, Option, Phase, Price
 from planner.engine.rules import Level
-from planner.offers import offer_json
-from planner.offers.schema import Offer, Option, Phase, Price
 from planner.recommendation import recommend
 from planner.web.sharing.proposal_news import proposal_news
 from tests.documents.change_steps.changes import sound

@@ -12,8 +12,7 @@ from planner.documents.html import document_html
 from planner.documents.proposal.english.summary import who_answers
 from planner.documents.proposal.preparation import document, prepare, remarks
 from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster
-from planner.engine.schema import Certification, Client, Requirement
-from planner.offers.schema import (
+from planner.engine.offers.schema import (
     Buyer,
     Contact,
     Goal,
@@ -25,6 +24,7 @@ from planner.offers.schema import (
     Price,
     Situation,
 )
+from planner.engine.schema import Certification, Client, Requirement
 from tests.analysis.failures.designs import with_arrays
 from tests.designs import DESIGNS
 from tests.documents.conftest import example

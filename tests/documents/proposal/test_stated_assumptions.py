@@ -12,9 +12,9 @@ from planner.documents.open_questions import open_questions
 from planner.documents.proposal.english.basis import plan_questions
 from planner.documents.proposal.preparation import remarks
 from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.offers.clauses import Clause
 from planner.engine.rules import check
 from planner.engine.schema import Requirement
-from planner.offers.clauses import Clause
 from tests.change_plan.test_replication import replaced
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.support.offers import offer_for

@@ -12,12 +12,12 @@ from planner.documents.deal.covers import listed_kind
 from planner.documents.proposal.preparation import remarks
 from planner.engine.analysis.backup_storage import backup_tb
 from planner.engine.core.baseline import start_change
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.clusters import plan_of_clusters
+from planner.engine.offers.purchases import purchases
+from planner.engine.offers.schema import Scope
 from planner.engine.schema import MigrationChoices
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.clauses import Clause
-from planner.offers.clusters import plan_of_clusters
-from planner.offers.purchases import purchases
-from planner.offers.schema import Scope
 from tests.change_plan.test_replication import BOOKS, replaced, today, with_groups
 from tests.documents.corpus import sheets_of
 from tests.documents.proposal.test_promises import text_of

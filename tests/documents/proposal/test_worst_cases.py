@@ -8,8 +8,8 @@ import pytest
 from planner.documents.proposal.failures import outcome_of
 from planner.documents.proposal.preparation import prepare, remarks
 from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.offers.schema import Price, Term
 from planner.engine.schema import Vm
-from planner.offers.schema import Price, Term
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.conftest import example
 from tests.documents.proposal.test_promises import INFO, sections, sixty_vms, text_of

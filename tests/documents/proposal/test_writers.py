@@ -7,7 +7,7 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.html import document_html
 from planner.documents.proposal.preparation import document, prepare, price_workbook
 from planner.documents.word.writer import write_word
-from planner.offers.prices import price_lines
+from planner.engine.offers.prices import price_lines
 from tests.documents.proposal.reading import Html, no_pictures, plain, sheet, word_text
 from tests.support.any_plan import for_any
 from tests.support.builders import example

@@ -4,8 +4,8 @@ from typing import NamedTuple
 
 from django.http import QueryDict
 
-from planner.offers.margin import cost_key, markup_key
-from planner.offers.schema import Offer, Option, Piece, Price
+from planner.engine.offers.margin import cost_key, markup_key
+from planner.engine.offers.schema import Offer, Option, Piece, Price
 from planner.web.proposal.quote_review import QuoteReviewForm, QuoteTarget
 from tests.importers.generated_quotes.contents import (
     ARRAY,

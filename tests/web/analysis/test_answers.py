@@ -7,8 +7,8 @@ import pytest
 
 from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import map_parts
+from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.schema import Certification
-from planner.offers.bill_of_materials import bill_of_materials
 from tests.support.builders import example
 from tests.support.jobs import RISK, client_link, job_at, open_link, open_page, three_nic_plan
 from tests.support.projects import a_running_project, reloaded

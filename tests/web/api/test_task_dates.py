@@ -10,8 +10,8 @@ from planner.change_plan import dated_tasks
 from planner.designer.planned_changes import add_node
 from planner.documents.content.document_info import DocumentInfo
 from planner.engine import plan_json
+from planner.engine.offers.schema import Offer, Option
 from planner.models import Guest, Membership
-from planner.offers.schema import Offer, Option
 from planner.services.documents.exports import export_key
 from planner.services.documents.production import revision_content
 from planner.services.offers.storing import create_offer, save_offer

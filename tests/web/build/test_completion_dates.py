@@ -10,7 +10,7 @@ from planner.change_plan import dated_tasks
 from planner.documents.build_progress import all_tasks
 from planner.engine.core.paths import with_value
 from planner.engine.core.project_dates import FinishedTask
-from planner.offers.schema import Offer
+from planner.engine.offers.schema import Offer
 from planner.services.build_records import mark_tasks_complete, record_state
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan

@@ -6,9 +6,9 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.importers.vms.files import read_inventory
+from planner.engine.offers.schedule import calendar
+from planner.engine.offers.schema import Offer
 from planner.engine.schema import MaintenanceWindow, MigrationChoices, OwnWork, Vm, VmDisk
-from planner.offers.schedule import calendar
-from planner.offers.schema import Offer
 from planner.services.documents.exports import export_key
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option, options_of

@@ -9,8 +9,8 @@ import pytest
 from django.apps import apps
 from django.urls import reverse
 
+from planner.engine.offers.schema import Price
 from planner.models import ClientReply
-from planner.offers.schema import Price
 from planner.services import sharing
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage

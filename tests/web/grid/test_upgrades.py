@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.offers.pieces import pieces
+from planner.engine.offers.pieces import pieces
 from planner.services.plans.saving import create_plan
 from tests.support.client_designs import client_design
 from tests.support.pages import form_data, tab_url

@@ -11,10 +11,10 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
+from planner.engine.offers.schema import Price
 from planner.engine.rules import pack_version
 from planner.engine.schema import Client
 from planner.models import Guest, Order, Plan as PlanRow
-from planner.offers.schema import Price
 from planner.services import sharing
 from planner.services.api_tokens import create_token
 from planner.services.offers.storing import current_offer, read_offer, save_offer

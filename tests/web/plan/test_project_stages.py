@@ -12,8 +12,8 @@ from planner.designer.answering import derive
 from planner.designer.questions.answers import Answers
 from planner.designer.stages.vms import vm_row
 from planner.documents.build_progress import ONCE, step_progress
+from planner.engine.offers.schedule import calendar
 from planner.models import ClientReply, Plan as PlanRow
-from planner.offers.schedule import calendar
 from planner.services import releases, sharing
 from planner.services.build_records import mark_tasks_complete
 from planner.services.offers.drafts import draft

@@ -8,10 +8,10 @@ from django.utils import timezone
 
 from planner.designer.quick_start import quick_start
 from planner.documents.build_progress import step_progress
+from planner.engine.offers.purchases import purchases
+from planner.engine.offers.schema import Buyer
 from planner.engine.schema import Client, MaintenanceWindow
 from planner.models import Guest, Plan as PlanRow, Project
-from planner.offers.purchases import purchases
-from planner.offers.schema import Buyer
 from planner.services.build_records import mark_tasks_complete
 from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.clients import client_named

@@ -7,8 +7,8 @@ from django.urls import reverse
 
 from planner.designer.quick_start import quick_start
 from planner.documents.build_progress import step_progress
+from planner.engine.offers.schema import Contact
 from planner.models import Membership, OutgoingEmail, StepRecord
-from planner.offers.schema import Contact
 from planner.services import approval
 from planner.services.build_records import mark_tasks_complete
 from planner.services.offers.first_offer import create_first_offer

@@ -5,8 +5,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 from lxml import html
 
+from planner.engine.offers.purchases import purchases
 from planner.models import Plan as PlanRow
-from planner.offers.purchases import purchases
 from tests.validation.test_draft_plan import SYSTEM, by_node, items, report
 
 URL = "/plans/new/cluster/"

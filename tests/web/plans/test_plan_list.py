@@ -7,9 +7,9 @@ import pytest
 from django.urls import reverse
 
 from planner.documents.proposal.english.words import money
+from planner.engine.offers.prices import total
 from planner.engine.schema import Client
 from planner.models import ClientReply, Guest, Membership, Plan as PlanRow, Project, Team
-from planner.offers.prices import total
 from planner.services import approval, comments, sharing
 from planner.services.client_replies import NewReply, save_reply
 from planner.services.clients.client_choice import ClientChange

@@ -13,8 +13,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner.engine import rules
+from planner.engine.offers.schema import Offer, Option
 from planner.models import Guest, Membership, Plan as PlanRow, Team, User
-from planner.offers.schema import Offer, Option
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot

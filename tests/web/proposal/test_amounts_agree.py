@@ -25,13 +25,13 @@ from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.proposal.preparation import document, prepare, price_workbook
 from planner.documents.word.writer import write_word
 from planner.engine.importers.vms.files import read_inventory
-from planner.offers import offer_json
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.margin import cost_key, margin, marked_up, markup_key
-from planner.offers.materials import OWNED
-from planner.offers.move_costs import YEARLY
-from planner.offers.prices import total
-from planner.offers.schema import Migration, MoveCost, Payment, Price
+from planner.engine.offers import offer_json
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.margin import cost_key, margin, marked_up, markup_key
+from planner.engine.offers.materials import OWNED
+from planner.engine.offers.move_costs import YEARLY
+from planner.engine.offers.prices import total
+from planner.engine.offers.schema import Migration, MoveCost, Payment, Price
 from planner.services import sharing
 from planner.services.offers.options import options_of
 from planner.services.offers.storing import create_offer, current_offer, save_offer

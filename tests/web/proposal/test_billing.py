@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.offers import offer_json
-from planner.offers.prices import all_totals, total
-from planner.offers.schema import Price
+from planner.engine.offers import offer_json
+from planner.engine.offers.prices import all_totals, total
+from planner.engine.offers.schema import Price
 from planner.services.offer_defaults import new_offer
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import OfferConflictError, current_offer, save_offer

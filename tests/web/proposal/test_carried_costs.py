@@ -9,10 +9,10 @@ from django.urls import reverse
 from django.utils import timezone
 
 from clusterwright import quick_start
+from planner.engine.offers.margin import cost_key, markup_key
+from planner.engine.offers.schema import Price
 from planner.engine.schema import OtherServer
 from planner.models.costs import CostSheet
-from planner.offers.margin import cost_key, markup_key
-from planner.offers.schema import Price
 from planner.services.offers.storing import current_offer, save_offer
 from tests.services.test_dates_with_progress import on
 from tests.support.details import ANSWERS, MODELS, enter, option_b, single

@@ -6,8 +6,8 @@ import zipfile
 
 import pytest
 
+from planner.engine.offers.client_request import ClientRequest
 from planner.models import Membership, Plan as PlanRow, Release, Review, User
-from planner.offers.client_request import ClientRequest
 from planner.services.api_tokens import create_token
 from planner.services.approval import answer_review, request_review
 from planner.services.documents.production import printer

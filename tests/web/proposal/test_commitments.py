@@ -8,7 +8,7 @@ from django.urls import reverse
 from planner.documents.proposal.english.basis import exclusions
 from planner.documents.proposal.english.summary import lead
 from planner.engine.importers.vms.files import read_inventory
-from planner.offers.schema import Phase, Provider, Scope
+from planner.engine.offers.schema import Phase, Provider, Scope
 from planner.services.moves import change_settings
 from planner.services.offers.drafts import draft
 from planner.services.offers.first_offer import create_first_offer

@@ -11,8 +11,8 @@ from planner.engine import plan_json
 from planner.engine.core.price_list import ListedPrice
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.importers.vms.inventory import SourceHost
-from planner.offers.move_costs import OFFERED
-from planner.offers.prices import total
+from planner.engine.offers.move_costs import OFFERED
+from planner.engine.offers.prices import total
 from planner.services.moves import change_settings
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan

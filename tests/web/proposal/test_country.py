@@ -8,8 +8,8 @@ from django.urls import reverse
 from planner.documents.proposal.english.date_style import month_first
 from planner.documents.proposal.english.offered_work import offered_work
 from planner.engine.core.formatting import clock_time
+from planner.engine.offers.schema import Edit
 from planner.models import CompanyDetails
-from planner.offers.schema import Edit
 from planner.services.company import company_of
 from planner.services.offer_defaults import new_offer
 from planner.services.sharing import create_link

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
+from planner.engine.offers.prices import sums
 from planner.engine.schema import MaintenanceWindow, OwnWork
-from planner.offers.prices import sums
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.web.proposal.day_sums import TIMES, DaySum, Visit

@@ -9,8 +9,8 @@ from django.urls import reverse
 
 from planner.documents.content.document_info import DocumentInfo
 from planner.engine.core.paths import with_value
+from planner.engine.offers.schema import Price, Term
 from planner.models import Membership, Release, Role
-from planner.offers.schema import Price, Term
 from planner.services import approval
 from planner.services.documents.exports import leave_out
 from planner.services.offers.differences import differences
@@ -234,7 +234,7 @@ def test_accepting_another_option_and_saving_the_same_comparison_is_no_differenc
 def test_comparison_whose_price_rows_an_upgrade_changed_is_no_difference(project, monkeypatch):
     project.revise(discount_percent=10)
     with monkeypatch.context() as earlier_version:
-        earlier_version.setattr("planner.offers.move_costs.DISCOUNT", "Rebate")
+        earlier_version.setattr("planner.engine.offers.move_costs.DISCOUNT", "Rebate")
         project.publish()
 
     with on("2027-01-03"):

@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
-from planner.offers.clauses import Clause
-from planner.offers.phases import MIGRATION
-from planner.offers.placeholders import standard_fields
-from planner.offers.tailoring import NEW_VMS
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.phases import MIGRATION
+from planner.engine.offers.placeholders import standard_fields
+from planner.engine.offers.tailoring import NEW_VMS
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option
 from planner.services.offers.storing import current_offer, save_offer

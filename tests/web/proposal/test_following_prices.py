@@ -7,9 +7,9 @@ import pytest
 from django.db import DatabaseError
 
 from planner.engine.core.price_list import ListedPrice
+from planner.engine.offers.margin import cost_key, cost_of, marked_up
 from planner.models import OfferRevision
 from planner.models.costs import CostSheet
-from planner.offers.margin import cost_key, cost_of, marked_up
 from planner.services import prices
 from planner.services.offers.storing import current_offer
 from tests.support.generated import count_cases

@@ -11,8 +11,8 @@ from django.urls import reverse
 from planner.change_plan.timetable import date_range
 from planner.engine.core import formatting
 from planner.engine.former_wording.task_days import read_days
+from planner.engine.offers import offer_json
 from planner.models import Release
-from planner.offers import offer_json
 from planner.services.offers.released import released_offer
 from planner.services.plans.saving import save_plan
 from tests.services.test_dates_with_progress import on, wave_days

@@ -14,10 +14,10 @@ from planner.documents.proposal.english import migration_work
 from planner.engine.core.formatting import date
 from planner.engine.core.paths import with_value
 from planner.engine.core.working_days import DAY
+from planner.engine.offers.offer_json import dumps
+from planner.engine.offers.phases import ASSESSMENT_PHASES
 from planner.engine.schema import TaskEdit
 from planner.models import Plan as PlanRow, ShareLink
-from planner.offers.offer_json import dumps
-from planner.offers.phases import ASSESSMENT_PHASES
 from planner.services.offers.accepted import accepted_order
 from planner.services.offers.new_dates import dates_notice
 from planner.services.offers.options import save_as_option

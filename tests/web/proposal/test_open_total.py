@@ -13,9 +13,9 @@ from django.utils import timezone
 
 from planner import cli
 from planner.engine import plan_json
+from planner.engine.offers import offer_json
 from planner.engine.schema import Processor
 from planner.models import Membership, Plan as PlanRow
-from planner.offers import offer_json
 from planner.services.offers.storing import current_offer, save_offer
 from planner.services.plans.saving import save_plan
 from planner.web.proposal.price_table import short_day

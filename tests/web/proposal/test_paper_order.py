@@ -6,8 +6,8 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
+from planner.engine.offers.prices import total
 from planner.models import Release
-from planner.offers.prices import total
 from planner.services.offers.accepted import accepted_order
 from planner.services.offers.drafts import draft
 from planner.services.offers.released import released_offer

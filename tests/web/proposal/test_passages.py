@@ -7,7 +7,7 @@ from html import unescape
 import pytest
 from django.urls import reverse
 
-from planner.offers.schema import MAX_EDITS, Edit
+from planner.engine.offers.schema import MAX_EDITS, Edit
 from planner.services import approval
 from planner.services.offers.approved_totals import draft_approvals
 from planner.services.offers.storing import current_offer, save_offer

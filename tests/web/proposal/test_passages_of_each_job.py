@@ -8,8 +8,8 @@ import pytest
 from planner.designer.planned_changes import add_node
 from planner.documents.html import document_html
 from planner.documents.proposal.english.publishing import offer_to_publish
+from planner.engine.offers.schema import Edit
 from planner.models import Release
-from planner.offers.schema import Edit
 from planner.services.offers.client_page import render_page
 from planner.services.offers.drafts import draft
 from planner.services.plans.saving import create_plan

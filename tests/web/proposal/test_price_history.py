@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from django.urls import reverse
 
+from planner.engine.offers.schema import Offer, Phase, Price
 from planner.models import Guest
-from planner.offers.schema import Offer, Phase, Price
 from planner.services.offers.history import price_changes
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from tests.support.projects import save

@@ -7,8 +7,8 @@ import pytest
 from django.urls import reverse
 
 from clusterwright import quick_start
-from planner.offers.margin import cost_key
-from planner.offers.schema import Price
+from planner.engine.offers.margin import cost_key
+from planner.engine.offers.schema import Price
 from planner.services.offers.options import save_as_option
 from tests.support.details import single
 from tests.support.orders import Order

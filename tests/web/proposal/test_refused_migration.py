@@ -7,7 +7,7 @@ from django.urls import reverse
 from planner import cli
 from planner.change_plan.build_obstacle import build_obstacle
 from planner.engine import plan_json
-from planner.offers import offer_json
+from planner.engine.offers import offer_json
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import options_of
 from planner.services.offers.storing import create_offer

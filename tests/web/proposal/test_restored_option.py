@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.offers.schema import Price
+from planner.engine.offers.schema import Price
 from planner.services.offers.options import add_option
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from tests.support.pages import form_data

@@ -9,9 +9,9 @@ from django.utils import timezone
 
 from planner.designer.planned_changes import add_node
 from planner.documents.pdf.process import Printer
+from planner.engine.offers.offer_json import InvalidOfferError
+from planner.engine.offers.schema import Option
 from planner.models import Plan as PlanRow
-from planner.offers.offer_json import InvalidOfferError
-from planner.offers.schema import Option
 from planner.services import sharing
 from planner.services.offers.accepted import accepted_order, accepted_sale
 from planner.services.offers.drafts import draft

@@ -8,8 +8,8 @@ import pytest
 from clusterwright import quick_start
 from planner.documents.deal.price_lines import suggested_lines
 from planner.engine.core.paths import with_value
+from planner.engine.offers import offer_json
 from planner.engine.schema import TaskEdit
-from planner.offers import offer_json
 from planner.services.offers.differences import differences
 from planner.services.plans.today import create_project
 from planner.services.projects.design_changes import changed_designs

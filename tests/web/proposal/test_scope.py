@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.offers.clauses import Clause
-from planner.offers.schema import Price
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.schema import Price
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from tests.support.builders import example

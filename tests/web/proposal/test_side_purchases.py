@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.prices import total
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.prices import total
 from planner.services.offers.corrections import find_corrections
 from planner.services.offers.options import options_of
 from planner.services.offers.storing import create_offer, current_offer, read_offer

@@ -11,8 +11,8 @@ from planner.documents.proposal.change_days import with_edited_days_kept
 from planner.documents.proposal.corrected_quantities import corrected_quantities
 from planner.documents.proposal.preparation import missing_days_remarks, unpriced_purchase_remarks
 from planner.documents.proposal.proposal import with_schedule
-from planner.offers.phases import DEPLOYMENT, MIGRATION
-from planner.offers.schema import ESTIMATE, Offer
+from planner.engine.offers.phases import DEPLOYMENT, MIGRATION
+from planner.engine.offers.schema import ESTIMATE, Offer
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import add_option, options_of
 from planner.services.offers.storing import create_offer, current_offer, read_offer

@@ -8,10 +8,10 @@ from planner.designer.questions.answers import Answers
 from planner.designer.stages.vms import vm_row
 from planner.documents.proposal.english.comparison import comparison
 from planner.documents.proposal.english.options import recommendation
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.schema import Provider
 from planner.engine.rules import check
 from planner.models import ClientReply
-from planner.offers.clauses import Clause
-from planner.offers.schema import Provider
 from planner.services import sharing
 from planner.services.client_replies import settle_reply
 from planner.services.link_mail import mail_link

@@ -8,9 +8,9 @@ from django.urls import reverse
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.words import amount
 from planner.documents.proposal.preparation import prepare
+from planner.engine.offers.prices import total
+from planner.engine.offers.schema import Price
 from planner.models import ClientReply
-from planner.offers.prices import total
-from planner.offers.schema import Price
 from planner.services import sharing
 from planner.services.offers.option_prices import option_prices
 from planner.services.offers.storing import current_offer, read_offer

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.documents.proposal.proposal import Proposal
-from planner.offers.schema import Duties, Goal, Offer, Payment, Phase, Price, Question, Term
+from planner.engine.offers.schema import Duties, Goal, Offer, Payment, Phase, Price, Question, Term
 from planner.web.sharing.proposal_news import proposal_news
 
 CARE = Price(group="yearly", name="Care plan", unit_price_cents=90_000, quantity={"A": 1})

@@ -22,7 +22,7 @@ from planner.documents.pdf.typesetter import Typesetter
 from planner.documents.proposal.english.pieces import name_for_client
 from planner.documents.proposal.preparation import document, prepare, price_workbook
 from planner.documents.word.writer import write_word
-from planner.offers.schema import Buyer, Migration, MoveCost, MoveWave, Price
+from planner.engine.offers.schema import Buyer, Migration, MoveCost, MoveWave, Price
 from planner.services import sharing
 from planner.services.plans.saving import create_plan
 from tests.documents.conftest import example

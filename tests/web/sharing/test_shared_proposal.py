@@ -10,11 +10,11 @@ from django.utils import timezone
 from django.utils.text import slugify
 
 from planner.designer.quick_start import quick_start
+from planner.engine.offers import offer_json
+from planner.engine.offers.prices import total, vat
+from planner.engine.offers.schema import Migration, MoveWave
 from planner.engine.schema import Client
 from planner.models import ClientReply, ShareLink
-from planner.offers import offer_json
-from planner.offers.prices import total, vat
-from planner.offers.schema import Migration, MoveWave
 from planner.services import sharing
 from planner.services.client_replies import settle_reply
 from planner.services.offers.page_content import ProposalContent, load_released_proposal

@@ -7,7 +7,7 @@ from planner.designer.planned_changes import replace_array
 from planner.engine.core.baseline import start_change
 from planner.engine.core.guessed_hardware import GUESSED_VOLUMES
 from planner.engine.core.vms import disks_by_volume
-from planner.offers.purchases import purchases
+from planner.engine.offers.purchases import purchases
 from planner.services.plans.today import create_project
 from planner.web.wizard.networking import NetworkingForm
 from planner.web.wizard.storage import StorageForm

@@ -9,7 +9,7 @@ from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.planned_changes import add_node, replace_servers
 from planner.engine.core.baseline import devices, existing_device, retired_devices, start_change
 from planner.engine.core.paths import with_value
-from planner.offers.pieces import pieces
+from planner.engine.offers.pieces import pieces
 from planner.services.plans.sent_marks import with_marked_replacements
 from planner.services.plans.today import create_project
 from tests.support.running import running_cluster

@@ -8,7 +8,7 @@ from planner.documents.proposal.english.basis import exclusions
 from planner.documents.proposal.preparation import prepare
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.importers.vms.merge import MergeResult
-from planner.offers.schema import Offer, Option
+from planner.engine.offers.schema import Offer, Option
 from planner.vmware.existing_vms import CountRules, with_counted_vms, with_powered_off
 from planner.web.wizard.storage_need import describe_need
 from planner.web.wizard.vm_totals import estimate_vcpus

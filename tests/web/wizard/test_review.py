@@ -10,10 +10,10 @@ from planner.designer.quick_start import quick_start
 from planner.documents.proposal.languages import LANGUAGES
 from planner.engine.core.baseline import start_change
 from planner.engine.core.formatting import TIMES, gbps
+from planner.engine.offers.open_prices import group_of
+from planner.engine.offers.pieces import pieces
+from planner.engine.offers.schema import Offer, Option, Price
 from planner.models import Guest
-from planner.offers.open_prices import group_of
-from planner.offers.pieces import pieces
-from planner.offers.schema import Offer, Option, Price
 from planner.services.offers.storing import create_offer
 from planner.services.releases import release_plan
 from planner.web.wizard import price_change

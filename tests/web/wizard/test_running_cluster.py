@@ -15,8 +15,8 @@ from planner.engine.core.baseline import start_change
 from planner.engine.core.guessed_hardware import guessed_volumes
 from planner.engine.core.paths import with_value
 from planner.engine.core.rooms import has_like_rooms, mirror_array, room_routes, rooms_of
+from planner.engine.offers.purchases import purchases
 from planner.models import Guest, Plan as PlanRow
-from planner.offers.purchases import purchases
 from planner.recommendation import recommend, result as recommendation_result
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project

@@ -5,8 +5,8 @@ from random import Random
 
 import pytest
 
-from planner.offers.bill_of_materials import bill_of_materials
-from planner.offers.pieces import priced_quantities
+from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.offers.pieces import priced_quantities
 from tests.support.lean_jobs import designed
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step

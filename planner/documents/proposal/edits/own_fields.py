@@ -4,8 +4,8 @@ from collections.abc import Iterable
 
 from planner.documents.content.blocks import Line
 from planner.documents.proposal.english.order import terms
+from planner.engine.offers.schema import OWN_TERMS, Duties, Offer, Situation
 from planner.engine.schema.fields import printable_text
-from planner.offers.schema import OWN_TERMS, Duties, Offer, Situation
 
 
 def plain_text(line: Line) -> str:

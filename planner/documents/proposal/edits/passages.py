@@ -22,7 +22,7 @@ from planner.documents.content.blocks import (
 )
 from planner.documents.content.document import Document
 from planner.documents.proposal.edits.own_fields import own_fields, plain_text
-from planner.offers.schema import EditedChapter, Offer
+from planner.engine.offers.schema import EditedChapter, Offer
 
 CHAPTERS = get_args(EditedChapter)
 # What a chapter's tables state, unless they say so themselves.

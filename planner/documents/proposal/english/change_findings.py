@@ -9,8 +9,8 @@ from planner.documents.proposal.change_effects import (
 )
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.offers.purchases import adds_domain_controller
 from planner.engine.rules.problems import Problem
-from planner.offers.purchases import adds_domain_controller
 
 STATUSES: dict[Status, tuple[str, Tone]] = {
     "resolved": ("Resolved", "good"),

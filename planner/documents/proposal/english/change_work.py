@@ -18,7 +18,7 @@ from planner.documents.proposal.english.replication import recovery_hosts, repli
 from planner.documents.proposal.english.words import options_named
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.core.grouping import by_key
-from planner.offers.published import OfferedTask, OfferedWork
+from planner.engine.offers.published import OfferedTask, OfferedWork
 
 
 def proposed_changes(proposal: Proposal) -> Iterator[Block]:

@@ -7,7 +7,7 @@ from planner.documents.proposal.english.change_effects import CHANGES
 from planner.documents.proposal.english.migration import migration, title as migration_title
 from planner.documents.proposal.english.order import ORDER_FORM
 from planner.documents.proposal.proposal import Proposal
-from planner.offers.schema import Chapter
+from planner.engine.offers.schema import Chapter
 
 TITLES: dict[Chapter, str] = {
     "requirements": "Your requirements",

@@ -13,10 +13,10 @@ from planner.documents.proposal.proposal import Proposal
 from planner.documents.rack_space import RackNeed, rack_need
 from planner.engine.core.formatting import and_list, number, pluralize
 from planner.engine.core.grouping import by_key
-from planner.offers.client_request import ClientRequest
-from planner.offers.lease import monthly_payment, term_total
-from planner.offers.prices import annual_total
-from planner.offers.schema import Offer
+from planner.engine.offers.client_request import ClientRequest
+from planner.engine.offers.lease import monthly_payment, term_total
+from planner.engine.offers.prices import annual_total
+from planner.engine.offers.schema import Offer
 
 TITLE = "What you asked for"
 

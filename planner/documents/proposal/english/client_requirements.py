@@ -26,11 +26,11 @@ from planner.engine.analysis.capacity.owned_licenses import is_licensed_for
 from planner.engine.analysis.failures import FailureResult
 from planner.engine.analysis.failures.effects import UNNOTICED
 from planner.engine.analysis.requirements import AnsweredRequirement
+from planner.engine.offers.clauses import Clause
+from planner.engine.offers.schema import Goal
+from planner.engine.offers.stored_texts import clause_of
 from planner.engine.rules import Level
 from planner.engine.schema import Requirement
-from planner.offers.clauses import Clause
-from planner.offers.schema import Goal
-from planner.offers.stored_texts import clause_of
 
 # Explanations for client requirements that no simulated failure covers, by measure and whether it
 # is met.

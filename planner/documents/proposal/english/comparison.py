@@ -37,8 +37,8 @@ from planner.engine.core.formatting import and_list, format_rounded
 from planner.engine.core.grouping import by_key
 from planner.engine.core.labels import system_name
 from planner.engine.core.rooms import site_noun
-from planner.offers.pieces import has_pool
-from planner.offers.prices import annual_total
+from planner.engine.offers.pieces import has_pool
+from planner.engine.offers.prices import annual_total
 
 FAILURES = {
     **DECISIVE_FAILURES,

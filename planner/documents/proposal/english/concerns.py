@@ -13,8 +13,8 @@ from planner.documents.proposal.headroom import Shortage
 from planner.engine.analysis.connections.storage_speed import SLOW_GBPS, storage_gbps
 from planner.engine.core import formatting
 from planner.engine.core.hosted_arrays import physical_arrays
-from planner.offers.client_request import Concern
-from planner.offers.schema import Offer
+from planner.engine.offers.client_request import Concern
+from planner.engine.offers.schema import Offer
 
 PARTS = {  # by the type of failure
     "server": ("server",),

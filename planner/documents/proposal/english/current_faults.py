@@ -11,8 +11,8 @@ from planner.engine.core.formatting import and_list, hours
 from planner.engine.core.grouping import by_key
 from planner.engine.core.health import summarize_faults
 from planner.engine.core.plan import Plan
+from planner.engine.offers.published import FaultOutcome
 from planner.engine.schema import Observation
-from planner.offers.published import FaultOutcome
 from planner.recommendation.headline import needs_offline_witness
 
 

@@ -14,7 +14,7 @@ from planner.documents.proposal.english.words import count_with_noun, number, vm
 from planner.engine.core.formatting import and_list, date
 from planner.engine.core.kept_hosts import existing_hosts, kept_hosts, other_nodes
 from planner.engine.core.ownership import added_memory_gib
-from planner.offers.published import KeptHostTerms
+from planner.engine.offers.published import KeptHostTerms
 
 TITLE = "Failover and rollback during the project"
 APPROACH = (

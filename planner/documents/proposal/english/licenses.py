@@ -17,16 +17,16 @@ from planner.engine.core.formatting import pluralize
 from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
 from planner.engine.core.labels import system_name
 from planner.engine.core.plan import Plan
-from planner.engine.schema import OwnedLicenses
-from planner.offers.clusters import clusters_of
-from planner.offers.license_materials import license_name
-from planner.offers.licenses import (
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.license_materials import license_name
+from planner.engine.offers.licenses import (
     CORES_IN_A_PACK,
     is_pack,
     may_be_licensed,
     may_have_upgrade_rights,
 )
-from planner.offers.schema import Offer
+from planner.engine.offers.schema import Offer
+from planner.engine.schema import OwnedLicenses
 
 KINDS = {
     "oem": "OEM licenses",

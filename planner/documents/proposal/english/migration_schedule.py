@@ -18,7 +18,7 @@ from planner.documents.proposal.english.offered_work import TO_CHECK, offered_wo
 from planner.documents.proposal.english.words import options_named
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.core.grouping import by_key
-from planner.offers.published import OfferedTask, OfferedWork
+from planner.engine.offers.published import OfferedTask, OfferedWork
 
 PROVISIONAL = "These waves are provisional. We will agree on their method and dates with you."
 HEADINGS = (

@@ -6,7 +6,7 @@ from planner.documents.proposal.dated_work import deadlines_of
 from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.core.formatting import date
-from planner.offers.published import OfferedWork
+from planner.engine.offers.published import OfferedWork
 from planner.vm_moves.choices import source_platform
 
 

@@ -30,8 +30,8 @@ from planner.engine.analysis.new_cluster import NEEDS_NEW_CLUSTER, new_cluster_c
 from planner.engine.core.formatting import gib, hours
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.offers.published import OfferedTask, OfferedWork
-from planner.offers.schema import Offer
+from planner.engine.offers.published import OfferedTask, OfferedWork
+from planner.engine.offers.schema import Offer
 
 TO_CHECK = "We will check the following points before we start:"
 MAX_VM_NAMES = 12  # names and ranges

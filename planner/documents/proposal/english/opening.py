@@ -8,7 +8,7 @@ from planner.documents.proposal.english.words import wrap_title
 from planner.documents.proposal.english.work_summary import Blocks
 from planner.documents.proposal.page_fit import free_height_mm, height_mm
 from planner.documents.proposal.proposal import Proposal
-from planner.offers.schema import Edit
+from planner.engine.offers.schema import Edit
 
 
 def title(proposal: Proposal) -> str:

@@ -19,8 +19,8 @@ from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.vm_origins import new_rows, new_vm_count, rows_of
-from planner.offers.clusters import clusters_of
-from planner.offers.schema import Offer, SidePurchase
+from planner.engine.offers.clusters import clusters_of
+from planner.engine.offers.schema import Offer, SidePurchase
 
 MAX_NAMES = 8
 BACKUP_GOODS: tuple[SidePurchase, ...] = ("backup_server", "backup_copy", "backup_licenses")

@@ -6,10 +6,10 @@ from planner.documents.proposal.english.words import storage_size
 from planner.engine.core.formatting import format_rounded, gib_to_tb, join_names, number
 from planner.engine.core.grouping import by_key
 from planner.engine.core.labels import choices
-from planner.offers.licenses import DESKTOPS, is_pack
-from planner.offers.open_prices import OpenPrice
-from planner.offers.schema import Offer, Piece
-from planner.offers.upgrades import UPGRADES
+from planner.engine.offers.licenses import DESKTOPS, is_pack
+from planner.engine.offers.open_prices import OpenPrice
+from planner.engine.offers.schema import Offer, Piece
+from planner.engine.offers.upgrades import UPGRADES
 
 NOUNS = {"server": "server", "drive": "drive", "storage": "storage array", "switch": "switch"}
 DESKTOP_LICENSES = "Windows desktop licenses"  # shown for the stored model ``DESKTOPS``

@@ -3,7 +3,7 @@
 from planner.engine.analysis.recovery import GroupRecovery, duration, recovery_groups
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
-from planner.offers.clusters import clusters_of
+from planner.engine.offers.clusters import clusters_of
 
 METHODS = {
     "application": "replication by the application",

@@ -8,7 +8,7 @@ from planner.documents.proposal.english.words import GIB_IN_A_TIB
 from planner.engine.core.formatting import format_rounded, gib_to_tb
 from planner.engine.core.labels import choices
 from planner.engine.former_wording.price_names import FORMER_WORDING
-from planner.offers.schema import Piece
+from planner.engine.offers.schema import Piece
 
 SIZES = re.compile(r"([\d,.]+) (cores|GiB|TiB|TB)")
 

@@ -20,7 +20,7 @@ from planner.documents.proposal.work_periods import Tasks, outage_minutes, outag
 from planner.engine.core.formatting import MONTHS, and_list, clock_time, date, hours
 from planner.engine.core.grouping import by_key
 from planner.engine.core.maintenance_window import WEEKDAYS
-from planner.offers.schema import Offer
+from planner.engine.offers.schema import Offer
 
 OVERRUN = "Exceeds the window"
 MAX_PHRASES = 3

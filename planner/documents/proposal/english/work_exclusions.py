@@ -8,7 +8,7 @@ from planner.documents.proposal.english.words import sentence
 from planner.documents.proposal.fault_outcomes import allowed_repair_hours
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.core.formatting import and_list, hours
-from planner.offers.published import OfferedIssue
+from planner.engine.offers.published import OfferedIssue
 
 RENEWAL = "Renewal of your VMware subscription"
 RENEWAL_KEYWORDS = r"vmware.*(renewal|subscription)|renewal.*vmware"

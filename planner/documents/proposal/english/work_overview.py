@@ -21,9 +21,9 @@ from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.visits import after_hours_days, visits_for
 from planner.documents.proposal.work_periods import Tasks, outages, work_periods
 from planner.engine.core.formatting import and_list, date
-from planner.offers.prices import sums
-from planner.offers.published import OfferedIssue, OfferedPeriod, WorkOverview
-from planner.offers.schema import Offer
+from planner.engine.offers.prices import sums
+from planner.engine.offers.published import OfferedIssue, OfferedPeriod, WorkOverview
+from planner.engine.offers.schema import Offer
 
 GOODS = {"hardware": "hardware", "licences": "licenses"}
 
