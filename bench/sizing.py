@@ -22,9 +22,9 @@ from bench.vm_import import build_rvtools_workbook, own_server, seconds as cpu_s
 from planner.engine.core.plan import Plan
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import CapacityPolicy, Storage
-from planner.sizing.node_count import Workload
-from planner.sizing.prices import LICENSE_PRICES
-from planner.sizing.server_choice import compare_servers
+from planner.engine.sizing.node_count import Workload
+from planner.engine.sizing.prices import LICENSE_PRICES
+from planner.engine.sizing.server_choice import compare_servers
 
 MIXES = 60
 VMS, SERVERS = 800, 500

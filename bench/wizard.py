@@ -30,7 +30,7 @@ from planner.engine.core.baseline import start_change
 from planner.engine.core.plan import Plan
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import Vm
-from planner.sizing.vms import imported_plan
+from planner.engine.sizing.vms import imported_plan
 from tests.support.pages import form_data
 
 REQUESTS = 40

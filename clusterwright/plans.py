@@ -12,8 +12,8 @@ from planner.engine.core.faults import ArgumentError
 from planner.engine.core.plan import Plan
 
 if TYPE_CHECKING:
-    from planner.sizing.export_sizing import SizedStorage
-    from planner.sizing.measured_use import Basis
+    from planner.engine.sizing.export_sizing import SizedStorage
+    from planner.engine.sizing.measured_use import Basis
 
 
 def quick_start(answers: Mapping[str, Any], folder: FilePath | None = None) -> Plan:
@@ -70,7 +70,7 @@ def size(
     ``failures`` is the number of nodes that may be down at once. The result matches the output of
     ``clusterwright size --format json``, with the cheapest option first in ``choices``.
     """
-    from planner.sizing.export_sizing import size_export  # imported only when needed
+    from planner.engine.sizing.export_sizing import size_export  # imported only when needed
 
     require_number("growth", growth)
     require_number("failures", failures, whole=True)

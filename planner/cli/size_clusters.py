@@ -6,8 +6,8 @@ from typing import Any
 
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.grouping import by_key
-from planner.sizing.export_sizing import ExportSizing
-from planner.sizing.server_choice import ServerChoice
+from planner.engine.sizing.export_sizing import ExportSizing
+from planner.engine.sizing.server_choice import ServerChoice
 from planner.vmware.clusters import group_names
 from planner.vmware.move_settings import Pools, SplitBy
 

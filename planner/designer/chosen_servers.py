@@ -9,8 +9,8 @@ from planner.designer.stages.networks import SUBNET
 from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.sizing.restarts import with_servers
-from planner.sizing.server_choice import ServerChoice, as_node
+from planner.engine.sizing.restarts import with_servers
+from planner.engine.sizing.server_choice import ServerChoice, as_node
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -18,7 +18,7 @@ from planner.engine.core.paths import map_parts, names_in, parts_at, values_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.rename_detection import apply_renames
 from planner.engine.core.renaming import rename_ports
-from planner.sizing.node_size import FIRST_NODE
+from planner.engine.sizing.node_size import FIRST_NODE
 
 _WORDS = """
     backup cache capacity card chassis cluster controller converged core csv data drives eth

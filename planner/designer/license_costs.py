@@ -6,8 +6,8 @@ from planner.change_plan.kept_hosts.interim_licenses import interim_cores
 from planner.engine.analysis.capacity.owned_licenses import cores_to_buy, in_edition
 from planner.engine.core.plan import Plan
 from planner.engine.schema.fields import Edition
-from planner.sizing.licenses import CORES_PRICED, exact
-from planner.sizing.prices import LICENSE_PRICES
+from planner.engine.sizing.licenses import CORES_PRICED, exact
+from planner.engine.sizing.prices import LICENSE_PRICES
 
 
 def list_cost(plan: Plan, edition: Edition) -> Fraction:

@@ -28,7 +28,7 @@ from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import path, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Mpio, StorageArray, Volume
-from planner.sizing.volumes import Sizes, array_size_gib
+from planner.engine.sizing.volumes import Sizes, array_size_gib
 
 ARRAYS = ("storage", "arrays")
 

@@ -34,9 +34,9 @@ from planner.engine.core.paths import is_within, map_parts, path, values_at, wit
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.renaming import rename_all_references
 from planner.engine.schema import Drive, Hba, Nic, Node, Processor
-from planner.sizing.node_count import THREADS_PER_CORE
-from planner.sizing.node_size import SOCKETS, usual_node_count
-from planner.sizing.vms import is_sized
+from planner.engine.sizing.node_count import THREADS_PER_CORE
+from planner.engine.sizing.node_size import SOCKETS, usual_node_count
+from planner.engine.sizing.vms import is_sized
 
 CURRENT_HBA_GBPS = {"fibre_channel": 32, "sas": 12}
 HBA_SPEED_RANGE = 4  # An HBA also runs at the speeds of the two generations before it.

@@ -13,8 +13,8 @@ from planner.engine.core.paths import Names, path, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.renaming import rename_all_references
 from planner.engine.schema import Volume
-from planner.sizing.vm_volumes import volume_loads
-from planner.sizing.volumes import Sizes, least_sizes, volume_size_factor
+from planner.engine.sizing.vm_volumes import volume_loads
+from planner.engine.sizing.volumes import Sizes, least_sizes, volume_size_factor
 
 
 def successor_sizes(plan: Plan, volumes: Sequence[Volume]) -> Sizes:

@@ -36,8 +36,8 @@ from planner.engine.core.plan import VERSIONS, Plan, at_least
 from planner.engine.core.rooms import ROOM_COUNT, rooms_of
 from planner.engine.core.unread_nodes import unread_nodes
 from planner.engine.schema.fields import Version
-from planner.sizing.node_count import max_cluster_nodes
-from planner.sizing.pool import NESTED
+from planner.engine.sizing.node_count import max_cluster_nodes
+from planner.engine.sizing.pool import NESTED
 
 TOO_MANY_NODES = "This cluster can have no more than {} nodes."
 

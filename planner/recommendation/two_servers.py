@@ -7,10 +7,10 @@ from planner.designer.new_servers import is_node_count_free
 from planner.designer.node_copies import with_node_count
 from planner.designer.stages.servers import size_nodes
 from planner.engine.core.formatting import gib
+from planner.engine.sizing.node_size import USUAL_NODES
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.costs import cost
 from planner.recommendation.trial import Trial
-from planner.sizing.node_size import USUAL_NODES
 
 # A smaller saving is within the error of the estimated costs.
 MAX_COST_SHARE = 0.95

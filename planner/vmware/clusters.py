@@ -17,10 +17,10 @@ from planner.engine.core.renaming import remove_references
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.schema import Directory, Storage, Vm
-from planner.sizing.licenses import LicensePrices
-from planner.sizing.node_count import Workload
-from planner.sizing.server_choice import ServerChoice, ServerComparison, compare_servers
-from planner.sizing.standard_servers import standard_servers
+from planner.engine.sizing.licenses import LicensePrices
+from planner.engine.sizing.node_count import Workload
+from planner.engine.sizing.server_choice import ServerChoice, ServerComparison, compare_servers
+from planner.engine.sizing.standard_servers import standard_servers
 from planner.vmware.move_settings import ClusterSplit, Pools, SplitBy
 
 DATABASES, OTHERS = "Databases", "Other VMs"

@@ -15,8 +15,8 @@ from fractions import Fraction
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.price_list import ListedPrice
 from planner.engine.importers.vms.inventory import SourceHost
-from planner.sizing.licenses import exact, round_half_up
-from planner.sizing.prices import VMWARE, Price
+from planner.engine.sizing.licenses import exact, round_half_up
+from planner.engine.sizing.prices import VMWARE, Price
 from planner.vmware.move_settings import CostSettings, Renewal
 from planner.vmware.team_prices import find_listed_cost
 

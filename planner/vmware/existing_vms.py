@@ -16,8 +16,8 @@ from planner.engine.importers.vms.merge import MergeResult, merge_inventory, vm_
 from planner.engine.importers.vms.old_hosts import without_vacated_hosts
 from planner.engine.importers.vms.selection import RUNNING, ImportChoices, exclusion_check
 from planner.engine.schema import Vm
-from planner.sizing.totals import rows_from_totals
-from planner.sizing.vms import POWERED_OFF
+from planner.engine.sizing.totals import rows_from_totals
+from planner.engine.sizing.vms import POWERED_OFF
 from planner.vm_moves.appliances import retired_appliances, with_retired
 from planner.vm_moves.choices import choices_of
 from planner.vm_moves.rows import entered_row, implied_rules

@@ -11,21 +11,21 @@ from planner.engine.core.vm_origins import rows_of
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.importers.vms.inventory import SourceHost, SourceVm
 from planner.engine.schema import Node, Processor, Storage
-from planner.sizing.alternatives import Alternative, SizedByUse, alternatives, sizes_by_use
-from planner.sizing.counted_vms import CountedVms
-from planner.sizing.licenses import LicensePrices
-from planner.sizing.measured_use import measured_uses
-from planner.sizing.node_count import Workload
-from planner.sizing.prices import DATACENTER, STANDARD, Price
-from planner.sizing.restarts import Restarts, restarts, with_servers
-from planner.sizing.server_choice import (
+from planner.engine.sizing.alternatives import Alternative, SizedByUse, alternatives, sizes_by_use
+from planner.engine.sizing.counted_vms import CountedVms
+from planner.engine.sizing.licenses import LicensePrices
+from planner.engine.sizing.measured_use import measured_uses
+from planner.engine.sizing.node_count import Workload
+from planner.engine.sizing.prices import DATACENTER, STANDARD, Price
+from planner.engine.sizing.restarts import Restarts, restarts, with_servers
+from planner.engine.sizing.server_choice import (
     ServerChoice,
     ServerComparison,
     as_node,
     choice_of_nodes,
     compare_servers,
 )
-from planner.sizing.vms import is_sized
+from planner.engine.sizing.vms import is_sized
 from planner.vm_moves.obstacles import ObstacleLevel, summarize_obstacles
 from planner.vmware.clusters import (
     ClusterComparison,

@@ -11,9 +11,9 @@ from typing import Literal, get_args
 
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import Vm
-from planner.sizing.measured_use import Basis
-from planner.sizing.node_count import USUAL_RATIOS, combined_ratio
-from planner.sizing.prices import Price
+from planner.engine.sizing.measured_use import Basis
+from planner.engine.sizing.node_count import USUAL_RATIOS, combined_ratio
+from planner.engine.sizing.prices import Price
 from planner.vmware.existing_vms import CountRules
 
 Renewal = Literal["vcf", "vvf"]

@@ -4,7 +4,7 @@ from dataclasses import fields, replace
 from typing import Any
 
 from planner.engine.offers.schema import ComparedPrice, Comparison
-from planner.sizing.prices import Price
+from planner.engine.sizing.prices import Price
 from planner.vmware.costs import ITEMS
 from planner.vmware.move_settings import CostSettings
 

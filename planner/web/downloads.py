@@ -15,11 +15,11 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
+from planner.engine.sizing.plan_limits import fits_print_view
 from planner.models import Document, Export, OfferDocument, Plan as PlanRow
 from planner.services import jobs
 from planner.services.clients.client_change import since_client_change
 from planner.services.documents import exports
-from planner.sizing.plan_limits import fits_print_view
 from planner.web.document_response import document_name, document_response
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page

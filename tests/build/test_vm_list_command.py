@@ -8,7 +8,7 @@ from django.template.loader import render_to_string
 from lxml import html
 
 from planner.engine.importers.vms.files import read_inventory
-from planner.sizing.vms import imported_plan
+from planner.engine.sizing.vms import imported_plan
 from tests.build.simulated_cluster import PWSH, SETTINGS, powershell
 
 pytestmark = [

@@ -16,7 +16,7 @@ from planner.engine.core.plan import with_migration
 from planner.engine.importers.vms.inventory import PLAIN_LIST, Inventory
 from planner.engine.rules import check
 from planner.engine.schema import Application, VmSource
-from planner.sizing.counted_vms import count_vms
+from planner.engine.sizing.counted_vms import count_vms
 from planner.vm_moves.appliances import with_confirmed, with_migrated, with_retired
 from planner.vm_moves.choices import choices_of
 from planner.vm_moves.rows import entered_row

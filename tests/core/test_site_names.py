@@ -22,7 +22,7 @@ from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import RULES, check
 from planner.engine.rules.queries.network import highest_weights
 from planner.engine.schema import SiteLink
-from planner.sizing.node_count import site_count
+from planner.engine.sizing.node_count import site_count
 from planner.web.rules.examples import examples
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of

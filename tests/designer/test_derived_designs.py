@@ -12,9 +12,9 @@ from planner.engine.core.assumptions import assumed_places, confirm_edited
 from planner.engine.core.vms import volumes_of
 from planner.engine.rules import Level, check
 from planner.engine.schema import Vm, VmDisk
-from planner.sizing.licenses import licenses_by_placement
-from planner.sizing.node_count import Workload
-from planner.sizing.prices import LICENSE_PRICES
+from planner.engine.sizing.licenses import licenses_by_placement
+from planner.engine.sizing.node_count import Workload
+from planner.engine.sizing.prices import LICENSE_PRICES
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import storage
 

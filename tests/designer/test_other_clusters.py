@@ -11,7 +11,7 @@ from planner.designer.questions.question import AnswersError
 from planner.engine.analysis.several_clusters import addresses_used_twice, names_used_twice
 from planner.engine.core.assumptions import confirm_edited
 from planner.engine.rules import check
-from planner.sizing.server_choice import compare_servers
+from planner.engine.sizing.server_choice import compare_servers
 from tests.sizing.answer_sets import THREE_NODES
 from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload
 from tests.support.builders import a_network, a_vm

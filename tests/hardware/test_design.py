@@ -16,8 +16,8 @@ from planner.engine.importers.server_list import read_servers
 from planner.engine.offers.licenses import single_licenses
 from planner.engine.rules import Level, check
 from planner.engine.rules.fixes import FIXES
+from planner.engine.sizing.server_choice import as_node
 from planner.paths import PACKAGE
-from planner.sizing.server_choice import as_node
 from tests.recommendation.designs import client_cluster
 from tests.support.builders import an_array, example
 

@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.importers.left_out import IS_NAMELESS, IS_TOTAL
 from planner.engine.importers.vms.row_groups import IS_EMPTY_DRIVE
-from planner.sizing.vms import imported_plan
+from planner.engine.sizing.vms import imported_plan
 from tests.importers.test_vm_exports import read
 from tests.importers.test_vm_lists import disks
 

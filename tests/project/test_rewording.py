@@ -17,7 +17,7 @@ from planner.engine.importers.vms import list_layout
 from planner.engine.importers.vms.column_meanings import MEANINGS
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import CapacityPolicy, Interface, Node, StorageArray, Switch
-from planner.sizing.export_sizing import ExportSizing, NotMeasuredError
+from planner.engine.sizing.export_sizing import ExportSizing, NotMeasuredError
 from planner.web.forms.field_factory import FieldFactory
 from planner.web.wizard import summaries
 from planner.web.wizard.certification import CertificationForm

@@ -1,9 +1,9 @@
 """Tests for how changed assumptions affect the server choice, and for which VMs are counted."""
 
 from planner.engine.importers.vms.inventory import Inventory, SourceUse, SourceVm
-from planner.sizing.alternatives import alternatives
-from planner.sizing.counted_vms import CountedVms, count_vms
-from planner.sizing.node_count import Workload
+from planner.engine.sizing.alternatives import alternatives
+from planner.engine.sizing.counted_vms import CountedVms, count_vms
+from planner.engine.sizing.node_count import Workload
 from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload
 from tests.sizing.worked_examples import LARGE, LARGE_OFF, sizes_of
 

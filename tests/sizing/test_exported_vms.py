@@ -6,7 +6,7 @@ from planner.designer.answering import derive
 from planner.designer.questions.question import AnswersError
 from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.rules import check
-from planner.sizing.vms import imported_plan, unset_sizes
+from planner.engine.sizing.vms import imported_plan, unset_sizes
 from tests.sizing.answer_sets import THREE_NODES
 
 WEB = SourceVm(row=2, name="WEB01", power="on", vcpus=2, memory_gib=8, together_gib=80)

@@ -1,7 +1,7 @@
 """Tests for deriving the vCPU-to-core ratio from measured CPU usage."""
 
 from planner.engine.importers.vms.inventory import SourceUse, SourceVm
-from planner.sizing.measured_use import measured_uses
+from planner.engine.sizing.measured_use import measured_uses
 
 
 def vm(percent=None, vcpus=8, **changes):

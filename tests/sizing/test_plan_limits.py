@@ -5,7 +5,7 @@ import pytest
 from planner.designer.quick_start import quick_start
 from planner.designer.stages.vms import vm_row
 from planner.engine.core.limits import MAX_VMS, MAX_VOLUMES
-from planner.sizing.plan_limits import limit_fault
+from planner.engine.sizing.plan_limits import limit_fault
 
 
 def with_vms(count, disk_gib):

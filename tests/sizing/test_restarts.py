@@ -6,8 +6,8 @@ from math import ceil
 import pytest
 
 from planner.engine.schema import Vm
-from planner.sizing.restarts import restarts, with_servers
-from planner.sizing.server_choice import compare_servers
+from planner.engine.sizing.restarts import restarts, with_servers
+from planner.engine.sizing.server_choice import compare_servers
 from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload
 from tests.sizing.worked_examples import LARGE_WITH_OFF, SMALL, WITH_GIANT
 

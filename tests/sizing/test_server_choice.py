@@ -13,8 +13,8 @@ from planner.designer.chosen_servers import Site, with_whole_plan
 from planner.engine.core.plan import Plan
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import CapacityPolicy, Storage
-from planner.sizing.licenses import LicensePrices, licenses_by_placement
-from planner.sizing.node_count import (
+from planner.engine.sizing.licenses import LicensePrices, licenses_by_placement
+from planner.engine.sizing.node_count import (
     USUAL_RATIOS,
     Workload,
     combined_ratio,
@@ -22,8 +22,8 @@ from planner.sizing.node_count import (
     nodes_by_limit,
     nodes_needed,
 )
-from planner.sizing.server_choice import as_node, compare_servers
-from planner.sizing.volumes import drives_for
+from planner.engine.sizing.server_choice import as_node, compare_servers
+from planner.engine.sizing.volumes import drives_for
 from tests.analysis.placement.cases import solved
 from tests.sizing.worked_examples import WITH_GIANT
 from tests.support.builders import a_vm, a_vm_disk

@@ -7,10 +7,10 @@ from planner.designer.quick_start import quick_start
 from planner.engine.analysis.placement.site_loss import worst_site_loss
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import Site
-from planner.sizing.node_count import Workload
-from planner.sizing.prices import LICENSE_PRICES
-from planner.sizing.restarts import restarts, with_servers
-from planner.sizing.server_choice import compare_servers
+from planner.engine.sizing.node_count import Workload
+from planner.engine.sizing.prices import LICENSE_PRICES
+from planner.engine.sizing.restarts import restarts, with_servers
+from planner.engine.sizing.server_choice import compare_servers
 from planner.web.wizard.node_counts import count_card
 from planner.web.wizard.nodes import NodesForm
 

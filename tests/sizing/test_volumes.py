@@ -4,7 +4,7 @@ import pytest
 
 from planner.engine.core.vms import split_by_volume
 from planner.engine.schema import Vm, VmDisk
-from planner.sizing.vm_volumes import place_vms
+from planner.engine.sizing.vm_volumes import place_vms
 
 
 def place(*rows):

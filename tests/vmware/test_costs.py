@@ -16,16 +16,16 @@ from planner.engine.offers.move_costs import (
 )
 from planner.engine.offers.offer_json import InvalidOfferError, dumps, loads
 from planner.engine.offers.schema import DESIGN, Migration, MoveCost, Offer, Phase, Piece, Price
-from planner.services.offers.migration import running_costs
-from planner.sizing.licenses import LicensePrices
-from planner.sizing.prices import (
+from planner.engine.sizing.licenses import LicensePrices
+from planner.engine.sizing.prices import (
     CLOUD_FOUNDATION,
     DATACENTER,
     STANDARD,
     VSPHERE_FOUNDATION,
     Price as CostPrice,
 )
-from planner.sizing.server_choice import compare_servers
+from planner.engine.sizing.server_choice import compare_servers
+from planner.services.offers.migration import running_costs
 from planner.vmware.costs import LINES, TERMS, CostFacts, RunningCosts, cores_billed, vmware_cores
 from planner.vmware.move_settings import CostSettings
 from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload

@@ -13,7 +13,7 @@ from planner.documents.proposal.english.stored_prices import is_name_of
 from planner.engine.core.formatting import storage_size
 from planner.engine.offers.schema import Piece
 from planner.engine.rules import check
-from planner.sizing.restarts import restarts
+from planner.engine.sizing.restarts import restarts
 from planner.web.analysis.capacity_answer import capacity_answer
 from planner.web.design.failure_chart import failure_chart
 from tests.support.projects import a_project

@@ -38,7 +38,7 @@ from planner.engine.core.rooms import site_noun
 from planner.engine.core.vms import disks_by_volume, total_load
 from planner.engine.rules.fixes.edits import faulty_subjects
 from planner.engine.schema import StorageArray
-from planner.sizing.pool import NESTED
+from planner.engine.sizing.pool import NESTED
 
 
 def workload(situation: Situation) -> str:

@@ -26,8 +26,8 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.quantities import GROWTH
 from planner.engine.schema.fields import normalize_address, normalize_subnet
-from planner.sizing.node_count import max_cluster_nodes
-from planner.sizing.vms import is_sized
+from planner.engine.sizing.node_count import max_cluster_nodes
+from planner.engine.sizing.vms import is_sized
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -24,7 +24,7 @@ from planner.engine.importers.import_report import ImportReport
 from planner.engine.importers.vms.files import MAX_BYTES, NotAnExportError, read_inventory
 from planner.engine.importers.vms.scenario import scenario_after_import
 from planner.engine.schema.fields import Version, normalize_line
-from planner.sizing.vms import count_powered_off, imported_plan
+from planner.engine.sizing.vms import count_powered_off, imported_plan
 
 PARSERS = {question.key: question.parse for question in QUESTIONS.values() if question.parse}
 JSON_TYPES = {question.key: question.json_type for question in QUESTIONS.values() if question.parse}

@@ -67,8 +67,8 @@ from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.core.software import sold_software
 from planner.engine.schema import CapacityPolicy, OldHost, OwnedLicenses, Software, Vm
 from planner.engine.schema.fields import Environment, Installation, Scenario, Version
-from planner.sizing.node_size import VCPUS_PER_CORE, usual_node_count
-from planner.sizing.pool import Resiliency
+from planner.engine.sizing.node_size import VCPUS_PER_CORE, usual_node_count
+from planner.engine.sizing.pool import Resiliency
 
 StorageType = Literal["iscsi", "fibre_channel", "sas", "smb", "storage_spaces_direct"]
 RESILIENCY = "storage/volumes/*/resiliency"

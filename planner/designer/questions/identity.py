@@ -13,7 +13,7 @@ from planner.engine.core.assumptions import follow_assumed, is_assumed
 from planner.engine.core.name_series import extend_names, free_names
 from planner.engine.core.plan import Plan
 from planner.engine.core.rename_detection import apply_renames
-from planner.sizing.node_size import FIRST_NODE
+from planner.engine.sizing.node_size import FIRST_NODE
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

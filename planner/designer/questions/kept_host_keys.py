@@ -13,7 +13,7 @@ from planner.engine.core.faults import FieldFault
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.name_series import free_names
 from planner.engine.schema import OldHost
-from planner.sizing.node_size import FIRST_NODE
+from planner.engine.sizing.node_size import FIRST_NODE
 
 
 def entries_for_all_nodes(

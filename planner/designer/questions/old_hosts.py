@@ -24,8 +24,8 @@ from planner.engine.core.known_hardware.processors import processor_vendor
 from planner.engine.core.plan import Plan, with_migration
 from planner.engine.schema import MigrationChoices, Node, OldHost, Processor
 from planner.engine.schema.migration import BootDevice
-from planner.sizing.node_count import max_cluster_nodes
-from planner.sizing.node_size import usual_node_count
+from planner.engine.sizing.node_count import max_cluster_nodes
+from planner.engine.sizing.node_size import usual_node_count
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -13,7 +13,7 @@ from planner.engine.core.grouping import common
 from planner.engine.core.paths import Names, map_parts, parts_at
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Drive, Volume
-from planner.sizing.pool import NVME
+from planner.engine.sizing.pool import NVME
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

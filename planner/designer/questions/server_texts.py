@@ -38,7 +38,7 @@ from planner.engine.core.known_hardware.processors import (
 )
 from planner.engine.core.processor_counts import BRAND, COUNT_BEFORE, NUMBER, SIGN, split_count
 from planner.engine.core.quantities import MEMORY_TRAITS, PER_NODE, THREADS
-from planner.sizing.node_count import THREADS_PER_CORE
+from planner.engine.sizing.node_count import THREADS_PER_CORE
 
 NOT_CHOSEN = ("", "to be chosen", "to be decided", "not chosen", "open", "unknown")
 EXAMPLE = "Dell PowerEdge R660, Intel Xeon Gold 6526Y, 2 x 16 cores, 512 GB"

@@ -29,8 +29,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.renaming import rename_all_references
 from planner.engine.core.value_changes import changes
 from planner.engine.schema import Node
-from planner.sizing.node_count import in_sites
-from planner.sizing.node_size import FIRST_NODE
+from planner.engine.sizing.node_count import in_sites
+from planner.engine.sizing.node_size import FIRST_NODE
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -30,7 +30,7 @@ from planner.designer.stages.storage import POOL
 from planner.engine.core.formatting import choice
 from planner.engine.core.hardware import split_vendor
 from planner.engine.core.quantities import CAPACITY, CONNECTORS, DRIVE_SIZE, PER_NODE, in_terabytes
-from planner.sizing.pool import Resiliency
+from planner.engine.sizing.pool import Resiliency
 
 STORAGE_TYPE = details_pattern(
     iscsi=r"iscsi(?: san)?",

@@ -22,7 +22,7 @@ from planner.engine.core.renaming import rename_all_references, without_broken_r
 from planner.engine.core.vms import disks_by_volume
 from planner.engine.core.volume_names import plain_volume_name
 from planner.engine.schema import Volume
-from planner.sizing.vm_volumes import stored_gib
+from planner.engine.sizing.vm_volumes import stored_gib
 
 if TYPE_CHECKING:
     from planner.designer.questions.answers import Answers

@@ -22,7 +22,7 @@ from planner.engine.core.rooms import (
 )
 from planner.engine.schema import ArrayPort, Hba, Node, StorageArray, Switch, Volume
 from planner.engine.schema.fields import Version
-from planner.sizing.pool import NVME
+from planner.engine.sizing.pool import NVME
 
 POOL = "storage_spaces_direct"
 ARRAY_MODEL = ("storage/arrays/*/vendor", "storage/arrays/*/model")

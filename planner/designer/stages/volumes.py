@@ -28,8 +28,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import primary_arrays
 from planner.engine.core.vms import volumes_of
 from planner.engine.schema import Vm, Volume
-from planner.sizing.vm_volumes import SIMILAR_LOAD, place_vms, stored_gib, volume_loads
-from planner.sizing.volumes import volume_count, volume_size_factor
+from planner.engine.sizing.vm_volumes import SIMILAR_LOAD, place_vms, stored_gib, volume_loads
+from planner.engine.sizing.volumes import volume_count, volume_size_factor
 
 
 @stage(reads=[*VM_SIZES, "capacity", "storage/type", "nodes/*"])

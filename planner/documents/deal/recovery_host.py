@@ -24,8 +24,8 @@ from planner.engine.offers.materials import Material, join_details
 from planner.engine.offers.other_servers import other_server
 from planner.engine.schema import Vm
 from planner.engine.schema.fields import Edition
-from planner.sizing.licenses import ClusterLicenses
-from planner.sizing.prices import LICENSE_PRICES
+from planner.engine.sizing.licenses import ClusterLicenses
+from planner.engine.sizing.prices import LICENSE_PRICES
 
 RECOVERY_HOST = "Recovery host"
 VCPUS_PER_CORE = 4

@@ -7,10 +7,10 @@ from planner.designer.node_copies import with_node_count
 from planner.designer.port_traffic import has_direct_nics
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
+from planner.engine.sizing.node_count import max_cluster_nodes
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.remedies.new_parts import owned_names, renewal_advice, to_buy
 from planner.recommendation.remedies.storage_paths import host_port_instructions, with_direct_cables
-from planner.sizing.node_count import max_cluster_nodes
 
 MAX_ADDED_NODES = 8
 MAX_SWITCHLESS_NODES = 3

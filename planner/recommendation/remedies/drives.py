@@ -17,11 +17,11 @@ from planner.engine.rules.checks.storage.drives import HYBRID_CACHE_PERCENT, raw
 from planner.engine.rules.checks.storage.s2d import MIN_CACHE_DRIVES
 from planner.engine.rules.fixes.edits import faulty_subjects
 from planner.engine.schema import Drive, Node
+from planner.engine.sizing.pool import MAX_DRIVES, MIN_DRIVES
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.costs import cost
 from planner.recommendation.remedies.named_items import change_items
 from planner.recommendation.remedies.new_parts import owned_names, server_change
-from planner.sizing.pool import MAX_DRIVES, MIN_DRIVES
 
 POOL_SIZE_RULES = ("pool.too-small", "pool.volumes-beyond-drives")
 DRIVE_RULES = (*POOL_SIZE_RULES, "s2d.too-few-drives", "s2d.unequal-drives", "s2d.hdd-only")

@@ -30,6 +30,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.offers.licenses import CORES_IN_A_PACK
 from planner.engine.rules import Finding
 from planner.engine.schema import Nic, Node, Processor
+from planner.engine.sizing.node_size import CORES_PER_SOCKET
 from planner.recommendation.change import (
     Option,
     Outcome,
@@ -45,7 +46,6 @@ from planner.recommendation.remedies.new_parts import (
     server_change,
     to_buy,
 )
-from planner.sizing.node_size import CORES_PER_SOCKET
 
 UNCERTIFIED = "certification.not-certified"
 MIXED_VENDORS = "nodes.mixed-processor-makes"

@@ -32,6 +32,7 @@ from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
 from planner.engine.core.purchase_marking import with_upgrades_marked
 from planner.engine.rules import Finding
+from planner.engine.sizing.pool import MAX_DRIVES, NESTED, Pool, Resiliency
 from planner.recommendation.change import (
     Option,
     Outcome,
@@ -54,7 +55,6 @@ from planner.recommendation.remedies.drives import (
 from planner.recommendation.remedies.named_items import change_items
 from planner.recommendation.remedies.new_parts import owned_names
 from planner.recommendation.remedies.replacement import replace_arrays
-from planner.sizing.pool import MAX_DRIVES, NESTED, Pool, Resiliency
 
 SPACE_RULES = ("space.", "storage.array-too-small", "storage.luns-beyond-array")
 MIRROR_RULES = (

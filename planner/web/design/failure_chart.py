@@ -10,7 +10,7 @@ from planner.engine.analysis.capacity.memory import memory_after_failures, node_
 from planner.engine.core.formatting import format_rounded, percent, pluralize, utilization
 from planner.engine.core.plan import Plan
 from planner.engine.diagrams.text import Face, width_of
-from planner.sizing.restarts import Restarts
+from planner.engine.sizing.restarts import Restarts
 
 
 class Drawing:

@@ -16,7 +16,7 @@ from planner.engine.core.renaming import canonical
 from planner.engine.core.subject_labels import position_text
 from planner.engine.core.vm_origins import with_vm_edits_recorded
 from planner.engine.schema import Vm
-from planner.sizing.plan_limits import limit_fault
+from planner.engine.sizing.plan_limits import limit_fault
 from planner.web.forms.fields import sentence
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.blocks import Block, BoundBlock, with_new_row

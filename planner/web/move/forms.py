@@ -22,9 +22,9 @@ from planner.engine.importers.server_list import COLUMNS, ServerOffer, read_serv
 from planner.engine.importers.table_export import csv_text
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.schema import CapacityPolicy
-from planner.sizing.measured_use import BASES, measured_uses
-from planner.sizing.node_count import USUAL_RATIOS
-from planner.sizing.prices import DATACENTER, STANDARD, Price
+from planner.engine.sizing.measured_use import BASES, measured_uses
+from planner.engine.sizing.node_count import USUAL_RATIOS
+from planner.engine.sizing.prices import DATACENTER, STANDARD, Price
 from planner.vmware.move_settings import CostSettings, MoveSettings, Pools
 from planner.web.forms.fields import ParsedField, amount_field, integer_field, show_number
 from planner.web.forms.part_form import render_unit_label

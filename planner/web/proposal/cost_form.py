@@ -12,7 +12,7 @@ from planner.engine.core.formatting import date, pluralize
 from planner.engine.core.money import currency_in, read_cents
 from planner.engine.core.quantities import RENEWAL_MONTHS
 from planner.engine.offers.schema import ComparedPrice, Comparison
-from planner.sizing.prices import MIN_ORDER_PAGE, Price
+from planner.engine.sizing.prices import MIN_ORDER_PAGE, Price
 from planner.vm_moves.choices import choices_of
 from planner.vmware.costs import (
     ITEMS,

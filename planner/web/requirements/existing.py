@@ -14,13 +14,13 @@ from planner.engine.core.formatting import pluralize
 from planner.engine.core.labels import version_name
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.not_checked import not_checked
+from planner.engine.sizing.measured_use import idle, too_large
+from planner.engine.sizing.totals import vms_of_totals
+from planner.engine.sizing.vms import POWERED_OFF
 from planner.services.import_vms import add_physical_servers, count_vms
 from planner.services.move_overview import is_from_vmware
 from planner.services.moves import StoredMove, change_settings, stored_move
 from planner.services.plans.revisions import plan_as_of
-from planner.sizing.measured_use import idle, too_large
-from planner.sizing.totals import vms_of_totals
-from planner.sizing.vms import POWERED_OFF
 from planner.vm_moves.appliances import retired_appliances
 from planner.vm_moves.obstacles import (
     OBSTACLES,

@@ -18,7 +18,7 @@ from planner.engine.importers.vms.matching import KeptValue
 from planner.engine.importers.vms.merge import ImportRow, MergeResult, RowOutcome
 from planner.engine.importers.vms.selection import POWER
 from planner.engine.schema import Vm
-from planner.sizing.vms import is_sized
+from planner.engine.sizing.vms import is_sized
 
 LINES_PER_PAGE = 40
 MAX_REASONS = 8

@@ -9,9 +9,9 @@ from planner.engine.core.plan import Plan
 from planner.engine.importers.import_report import ImportRemark
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.physical_servers import PhysicalList, physical_servers
+from planner.engine.sizing.totals import rows_from_totals
 from planner.models import Plan as PlanRow
 from planner.services.moves import stored_move
-from planner.sizing.totals import rows_from_totals
 from planner.web.list_preview import ListPreview
 
 REPLACES_TOTALS = "replaces_totals"

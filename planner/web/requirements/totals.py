@@ -7,7 +7,7 @@ from django import forms
 
 from planner.engine.core import quantities
 from planner.engine.core.limits import MAX_VMS
-from planner.sizing.totals import Totals
+from planner.engine.sizing.totals import Totals
 from planner.web.forms.fields import ParsedField, read_count
 
 

@@ -12,7 +12,7 @@ from planner.designer.questions.project import with_growth
 from planner.designer.questions.question import AnswersError
 from planner.engine.core.device_origins import with_origins_recorded
 from planner.engine.core.plan import Plan
-from planner.sizing.plan_limits import limit_fault
+from planner.engine.sizing.plan_limits import limit_fault
 from planner.web.forms.fields import labeled_errors
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import WITH_QUESTIONS, Step

@@ -27,8 +27,8 @@ from planner.engine.core.quantities import LICENSED_CORES
 from planner.engine.core.vms import total_load
 from planner.engine.schema import OwnedLicenses
 from planner.engine.schema.fields import Edition
-from planner.sizing.licenses import round_half_up
-from planner.sizing.prices import STANDARD
+from planner.engine.sizing.licenses import round_half_up
+from planner.engine.sizing.prices import STANDARD
 from planner.web.wizard.fields import AmountField, select
 from planner.web.wizard.layout import Include, Live, side_by_side
 from planner.web.wizard.row_table import Values

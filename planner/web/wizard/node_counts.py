@@ -14,21 +14,21 @@ from planner.engine.core.name_series import extend_names
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import rooms_of
 from planner.engine.schema import Node
-from planner.sizing.node_count import (
+from planner.engine.sizing.node_count import (
     in_sites,
     max_cluster_nodes,
     nodes_needed,
     nodes_up,
     site_count,
 )
-from planner.sizing.node_size import (
+from planner.engine.sizing.node_size import (
     is_small_workload,
     sized_node,
     usual_node_count,
     workload_to_size,
 )
-from planner.sizing.pairs import pair_obstacle, runs_alone
-from planner.sizing.vms import is_sized
+from planner.engine.sizing.pairs import pair_obstacle, runs_alone
+from planner.engine.sizing.vms import is_sized
 from planner.web.wizard.fields import Option
 
 

@@ -19,8 +19,8 @@ from planner.engine.core.kept_hosts import other_nodes
 from planner.engine.core.known_hardware.tables import VENDOR_NAMES
 from planner.engine.core.plan import Plan
 from planner.engine.schema import MigrationChoices, Node
-from planner.sizing.node_count import max_cluster_nodes
-from planner.sizing.node_size import usual_node_count
+from planner.engine.sizing.node_count import max_cluster_nodes
+from planner.engine.sizing.node_size import usual_node_count
 from planner.web.wizard.fields import AmountField, Choice, Option
 from planner.web.wizard.host_table import HostTable
 from planner.web.wizard.known_models import ModelLists, describe_models

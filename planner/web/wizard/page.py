@@ -9,7 +9,7 @@ from django.shortcuts import render
 from planner.engine.core.kept_hosts import existing_hosts
 from planner.engine.core.plan import Plan
 from planner.engine.rules import Report
-from planner.sizing.node_count import site_count
+from planner.engine.sizing.node_count import site_count
 from planner.web.http import PageRequest
 from planner.web.requirements.workload_figures import workload_figures
 from planner.web.wizard.checks import checks_for, step_for_checks

@@ -7,7 +7,7 @@ from planner.engine.core import quantities
 from planner.engine.core.formatting import choice as choice_label
 from planner.engine.core.plan import Plan
 from planner.engine.core.quantities import in_terabytes
-from planner.sizing.pool import MAX_DRIVES, NVME, Pool
+from planner.engine.sizing.pool import MAX_DRIVES, NVME, Pool
 from planner.web.wizard.fields import AmountField, select
 from planner.web.wizard.rooms import asked_rooms
 from planner.web.wizard.row_table import Values

@@ -10,8 +10,8 @@ from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.importers.vms.scenario import scenario_after_import
 from planner.engine.importers.vms.selection import ImportChoices, exclusion_check
 from planner.engine.importers.vms.shared_disks import holders_among, without_disks_of_others
-from planner.sizing.node_count import Workload
-from planner.sizing.vms import WITHOUT_OFF
+from planner.engine.sizing.node_count import Workload
+from planner.engine.sizing.vms import WITHOUT_OFF
 
 EVERY_STATE = ImportChoices()
 

@@ -13,8 +13,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.quantities import GB_PER_GIB
 from planner.engine.core.rooms import rooms_of
 from planner.engine.schema import CapacityPolicy, Drive
-from planner.sizing.pool import Pool, Resiliency
-from planner.sizing.vm_volumes import SIMILAR_LOAD, place_vms, stored_gib
+from planner.engine.sizing.pool import Pool, Resiliency
+from planner.engine.sizing.vm_volumes import SIMILAR_LOAD, place_vms, stored_gib
 
 MAX_VOLUMES_AT_FIRST = 4  # on an array; Storage Spaces Direct gets one volume per node
 LARGEST_VOLUME_GIB = 10 * 1024  # S2D-19; larger volumes are slow to back up and check

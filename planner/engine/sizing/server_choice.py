@@ -14,7 +14,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import Node, Processor
 from planner.engine.schema.fields import Edition
-from planner.sizing.licenses import (
+from planner.engine.sizing.licenses import (
     CORES_PRICED,
     ClusterLicenses,
     LicensePrices,
@@ -24,7 +24,7 @@ from planner.sizing.licenses import (
     minimum_licenses,
     round_half_up,
 )
-from planner.sizing.node_count import (
+from planner.engine.sizing.node_count import (
     Workload,
     every_vm_restarts,
     max_cluster_nodes,

@@ -18,7 +18,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import rooms_of
 from planner.engine.schema import Node, Processor
-from planner.sizing.node_count import (
+from planner.engine.sizing.node_count import (
     THREADS_PER_CORE,
     Size,
     Workload,
@@ -29,8 +29,8 @@ from planner.sizing.node_count import (
     nodes_up,
     site_count,
 )
-from planner.sizing.pairs import MODEST_SERVER, pair_obstacle, runs_alone
-from planner.sizing.vms import is_sized
+from planner.engine.sizing.pairs import MODEST_SERVER, pair_obstacle, runs_alone
+from planner.engine.sizing.vms import is_sized
 
 FIRST_NODE = "HV01"
 SOCKETS = 2

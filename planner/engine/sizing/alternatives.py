@@ -7,11 +7,11 @@ from planner.engine.core.formatting import format_rounded, pluralize
 from planner.engine.core.plan import Plan
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import CapacityPolicy
-from planner.sizing.counted_vms import CountedVms
-from planner.sizing.licenses import LicensePrices
-from planner.sizing.measured_use import BASES, SPARE_PERCENT, MeasuredUse, with_less_memory
-from planner.sizing.node_count import USUAL_RATIOS, Workload
-from planner.sizing.server_choice import ServerChoice, compare_servers
+from planner.engine.sizing.counted_vms import CountedVms
+from planner.engine.sizing.licenses import LicensePrices
+from planner.engine.sizing.measured_use import BASES, SPARE_PERCENT, MeasuredUse, with_less_memory
+from planner.engine.sizing.node_count import USUAL_RATIOS, Workload
+from planner.engine.sizing.server_choice import ServerChoice, compare_servers
 
 GROWTH_STEP = 10  # percent
 

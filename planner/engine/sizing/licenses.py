@@ -19,7 +19,7 @@ from planner.engine.core.ownership import with_ownership
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Node, Vm
 from planner.engine.schema.fields import Edition
-from planner.sizing.node_count import Workload, in_sites, nodes_up
+from planner.engine.sizing.node_count import Workload, in_sites, nodes_up
 
 CORES_PRICED = 16  # license prices are for this many cores
 

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, Processor
-from planner.sizing.licenses import LicensePrices
-from planner.sizing.node_count import THREADS_PER_CORE, Workload
-from planner.sizing.node_size import SOCKETS, VCPUS_PER_CORE, sized_node, usual_node_count
-from planner.sizing.server_choice import ServerChoice, choice_of_nodes
+from planner.engine.sizing.licenses import LicensePrices
+from planner.engine.sizing.node_count import THREADS_PER_CORE, Workload
+from planner.engine.sizing.node_size import SOCKETS, VCPUS_PER_CORE, sized_node, usual_node_count
+from planner.engine.sizing.server_choice import ServerChoice, choice_of_nodes
 
 
 def standard_servers(plan: Plan) -> ServerChoice | str:

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from typing import Literal
 
 from planner.engine.importers.vms.inventory import SourceVm
-from planner.sizing.vms import is_sized
+from planner.engine.sizing.vms import is_sized
 
 Basis = Literal["allocated", "average", "p95", "peak"]
 BASES: Mapping[Basis, str] = {

@@ -15,9 +15,9 @@ from planner.engine.core.kept_hosts import kept_node_names, with_hosts_retired
 from planner.engine.core.name_series import free_names
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Vm
-from planner.sizing.node_count import in_sites
-from planner.sizing.node_size import FIRST_NODE
-from planner.sizing.server_choice import ServerChoice, as_node
+from planner.engine.sizing.node_count import in_sites
+from planner.engine.sizing.node_size import FIRST_NODE
+from planner.engine.sizing.server_choice import ServerChoice, as_node
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,7 +6,7 @@ from string import ascii_uppercase
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import is_average_vm
 from planner.engine.schema import Vm, VmDisk
-from planner.sizing.node_count import Size, Workload
+from planner.engine.sizing.node_count import Size, Workload
 
 LINUX = "Linux"
 LARGEST_VM = "Largest VM"

@@ -14,9 +14,9 @@ from planner.engine.core.known_hardware.nodes import (
 from planner.engine.core.paths import find_value
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Node, OwnedLicenses, Processor
-from planner.sizing.node_count import Workload, nodes_by_limit, too_large_for
-from planner.sizing.pool import NESTED, Pool
-from planner.sizing.volumes import needed_gib
+from planner.engine.sizing.node_count import Workload, nodes_by_limit, too_large_for
+from planner.engine.sizing.pool import NESTED, Pool
+from planner.engine.sizing.volumes import needed_gib
 
 # Up to this size, two servers license no more cores than three with the minimum of 16 each.
 MODEST_SERVER = Node(name="", processor=Processor(sockets=2, cores_per_socket=12), memory_gib=512)

@@ -8,7 +8,7 @@ from planner.engine.core.limits import (
     MAX_VOLUMES,
 )
 from planner.engine.core.plan import Plan
-from planner.sizing.volumes import volumes_needed
+from planner.engine.sizing.volumes import volumes_needed
 
 
 def limit_fault(before: Plan | None, after: Plan) -> str | None:

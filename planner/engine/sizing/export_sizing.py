@@ -18,13 +18,13 @@ from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.not_checked import not_checked
 from planner.engine.importers.vms.selection import RUNNING, ImportChoices
 from planner.engine.schema import CapacityPolicy, Drive, Storage
-from planner.sizing.counted_vms import CountedVms, count_vms
-from planner.sizing.licenses import LicensePrices
-from planner.sizing.measured_use import BASES, Basis, MeasuredUse, measured_uses
-from planner.sizing.prices import LICENSE_PRICES, STANDARD
-from planner.sizing.server_choice import ServerChoice, ServerComparison, compare_servers
-from planner.sizing.vms import is_sized
-from planner.sizing.volumes import drives_for, volume_gib
+from planner.engine.sizing.counted_vms import CountedVms, count_vms
+from planner.engine.sizing.licenses import LicensePrices
+from planner.engine.sizing.measured_use import BASES, Basis, MeasuredUse, measured_uses
+from planner.engine.sizing.prices import LICENSE_PRICES, STANDARD
+from planner.engine.sizing.server_choice import ServerChoice, ServerComparison, compare_servers
+from planner.engine.sizing.vms import is_sized
+from planner.engine.sizing.volumes import drives_for, volume_gib
 
 SizedStorage = Literal["san", "s2d"]
 STORAGE_TYPES: dict[SizedStorage, Literal["fibre_channel", "storage_spaces_direct"]] = {

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Literal
 
 from planner.engine.core.formatting import MONTHS
-from planner.sizing.licenses import LicensePrices
+from planner.engine.sizing.licenses import LicensePrices
 
 DAYS_CURRENT = 180  # age after which a price should be looked up again
 MICROSOFT = (
