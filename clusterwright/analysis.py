@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Any
 from clusterwright.arguments import require_mapping, require_number, require_plan, wrong_type
 from clusterwright.dates import Date, day_of
 from clusterwright.files import FilePath, read_content
-from planner.comparison import PlanComparison, compare_plans
 from planner.engine import rules
 from planner.engine.analysis.failures import (
     FailureMatrix,
@@ -20,6 +19,7 @@ from planner.engine.analysis.failures import (
 )
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.placement.tolerance_json import PlanCapacity
+from planner.engine.comparison import PlanComparison, compare_plans
 from planner.engine.core.baseline import with_baseline
 from planner.engine.core.plan import Plan
 from planner.engine.rules import Report, TeamPolicy

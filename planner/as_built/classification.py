@@ -5,8 +5,8 @@ In a change, ``before`` is the planned value and ``after`` is the cluster's.
 
 from typing import Any
 
-from planner.comparison.change_lines import section_of_change
-from planner.comparison.changes import ORDER, Change
+from planner.engine.comparison.change_lines import section_of_change
+from planner.engine.comparison.changes import ORDER, Change
 from planner.engine.core.field_paths import empty_meaning, leaves
 from planner.engine.rules import Level
 from planner.engine.schema.nodes import UPGRADE_ROOM

@@ -4,8 +4,8 @@ from planner.as_built.classification import (
     ENFORCED,
     TRAFFIC_CLASSES,
 )
-from planner.comparison.change_lines import item_name
-from planner.comparison.changes import Change
+from planner.engine.comparison.change_lines import item_name
+from planner.engine.comparison.changes import Change
 from planner.engine.schema import Vm
 
 # The build script that sets a planned value again, by field, part or list.

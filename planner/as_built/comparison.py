@@ -23,11 +23,11 @@ from planner.as_built.deviations import (
     remark_key,
 )
 from planner.as_built.results import AsBuilt, ChangedValue, Deviation, Note
-from planner.comparison import Change, changes, compare_findings, new_names
-from planner.comparison.change_lines import section_of_change
-from planner.comparison.changes import ORDER
-from planner.comparison.findings import FindingsComparison
 from planner.engine import schema
+from planner.engine.comparison import Change, changes, compare_findings, new_names
+from planner.engine.comparison.change_lines import section_of_change
+from planner.engine.comparison.changes import ORDER
+from planner.engine.comparison.findings import FindingsComparison
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.health import without_health

@@ -26,8 +26,8 @@ from planner.as_built.classification import (
 from planner.as_built.commands import quote_powershell, restoring_command, restoring_script
 from planner.as_built.results import ChangedValue
 from planner.as_built.sentences import place_text, planned_text, value_sentence
-from planner.comparison.change_lines import item_kind, item_name
-from planner.comparison.changes import Change
+from planner.engine.comparison.change_lines import item_kind, item_name
+from planner.engine.comparison.changes import Change
 from planner.engine.core.formatting import join_names, labelled_values, pluralize, value_text
 from planner.engine.core.host_devices import local_drives
 from planner.engine.core.paths import interleaved_path, names_in, path

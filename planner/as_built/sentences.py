@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from planner.comparison.change_lines import item_name
+from planner.engine.comparison.change_lines import item_name
 from planner.engine.core.formatting import join_names, value_text
 from planner.engine.core.labels import label, lower_first
 from planner.engine.schema import Interface

@@ -9,7 +9,7 @@ import clusterwright
 from planner.cli.check import add_policy_option, policy_in
 from planner.cli.files import errors_about, read_plan
 from planner.cli.findings_text import NOUNS
-from planner.comparison import FindingLine, PlanComparison, lines_by_section
+from planner.engine.comparison import FindingLine, PlanComparison, lines_by_section
 from planner.engine.core.formatting import VERDICT_WORDS
 
 

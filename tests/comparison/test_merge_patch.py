@@ -5,8 +5,8 @@ from itertools import pairwise
 
 import pytest
 
-from planner.comparison.merge_patch import PatchError, apply_patch, patch_between
 from planner.engine import plan_json
+from planner.engine.comparison.merge_patch import PatchError, apply_patch, patch_between
 from tests.support.builders import EXAMPLES
 
 PLAN = {

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from planner.change_plan.differences import differences
-from planner.comparison.summary import changes_summary
 from planner.engine import plan_json
+from planner.engine.comparison.summary import changes_summary
 from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.merge import merge
 from planner.engine.core.plan_templates import for_other_clients

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.comparison import changes_summary
-from planner.comparison.change_lines import change_lines
-from planner.comparison.changes import changes
 from planner.designer.design import design
 from planner.engine import plan_json
+from planner.engine.comparison import changes_summary
+from planner.engine.comparison.change_lines import change_lines
+from planner.engine.comparison.changes import changes
 from planner.engine.core.copies import copy_as
 from planner.engine.core.kept_hosts import existing_hosts
 from planner.engine.core.paths import change_part

@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 
 from planner.cli import main
-from planner.comparison.change_lines import change_lines
-from planner.comparison.changes import changes
 from planner.documents.chapters.summary_failures import CAPTION, worst_failures
 from planner.engine import plan_json
 from planner.engine.analysis.failures import failure_matrix
+from planner.engine.comparison.change_lines import change_lines
+from planner.engine.comparison.changes import changes
 from planner.engine.core.accepted_findings import remove_accepted
 from planner.engine.core.health import was_found_healthy, without_health
 from planner.engine.core.rename_detection import apply_renames

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bench.plans import plan_of
-from planner.comparison import lines_by_section
+from planner.engine.comparison import lines_by_section
 from planner.models import Revision
 from planner.services.plans import stored_plan
 from planner.services.plans.comparison import compare_revisions

@@ -4,7 +4,7 @@ from django.core.exceptions import PermissionDenied, ValidationError
 from django.db import transaction
 from django.db.models import QuerySet
 
-from planner.comparison import changes_summary
+from planner.engine.comparison import changes_summary
 from planner.models import Action, Hba, Membership, Nic, Plan as PlanRow, Role, User
 from planner.services.plans.hardware_edits import HardwareEdit, HardwareRow
 from planner.services.plans.hardware_rows import Columns

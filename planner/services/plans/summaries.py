@@ -1,8 +1,8 @@
 """Writes the revision summaries for an undo, and for changes copied from another option."""
 
-from planner.comparison import changes_summary
-from planner.comparison.summary import ASSUMPTIONS_UPDATED
-from planner.comparison.workload import describe_workload
+from planner.engine.comparison import changes_summary
+from planner.engine.comparison.summary import ASSUMPTIONS_UPDATED
+from planner.engine.comparison.workload import describe_workload
 from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
 from planner.engine.former_wording.revision_summaries import BOOKKEEPING

@@ -7,8 +7,8 @@ from django.http import HttpRequest
 from ninja import Query, Router, Schema
 from pydantic import Field
 
-from planner.comparison.changed_values import ChangedValue
-from planner.comparison.merge_patch import patch_between
+from planner.engine.comparison.changed_values import ChangedValue
+from planner.engine.comparison.merge_patch import patch_between
 from planner.engine.core.plan import Plan
 from planner.services.plans.comparison import compare_revisions
 from planner.web.api.access import find_plan, log_api_download, refuse

@@ -8,7 +8,7 @@ from ninja import File, Query, Router, Schema, UploadedFile
 from ninja.errors import HttpError
 from pydantic import Field
 
-from planner.comparison.changed_values import changed_values
+from planner.engine.comparison.changed_values import changed_values
 from planner.engine.importers.build_workbook.plan_fields import put_values
 from planner.engine.importers.build_workbook.upload import NotABuildWorkbookError
 from planner.engine.importers.import_report import ImportReport

@@ -13,8 +13,8 @@ from django.utils.http import parse_etags
 from ninja import Header
 from ninja.errors import HttpError
 
-from planner.comparison.merge_patch import PatchError, apply_patch
 from planner.engine import plan_json
+from planner.engine.comparison.merge_patch import PatchError, apply_patch
 from planner.web.api.access import refuse
 
 ETAG = re.compile(r'(?:W/)?"(\d{1,9})"')

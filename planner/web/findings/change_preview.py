@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from uuid import UUID
 
-from planner.comparison.findings import finding_changes
+from planner.engine.comparison.findings import finding_changes
 from planner.engine.rules import Finding, Level, Report, Rule
 from planner.engine.rules.report import PROBLEM_LEVELS
 from planner.web.findings.findings import FoldedFindings, fold_findings

@@ -3,8 +3,8 @@
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from planner.comparison.changed_values import WHOLE_PLAN
 from planner.engine import schema
+from planner.engine.comparison.changed_values import WHOLE_PLAN
 from planner.engine.core.labels import label
 from planner.engine.core.like_parts import like_subjects
 from planner.engine.core.paths import first_field

@@ -12,8 +12,8 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_POST, require_safe
 
-from planner.comparison import lines_by_section
-from planner.comparison.summary import causes_first
+from planner.engine.comparison import lines_by_section
+from planner.engine.comparison.summary import causes_first
 from planner.models import Action, Plan as PlanRow
 from planner.services.clients.client_change import change_text
 from planner.services.documents import exports

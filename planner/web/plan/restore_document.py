@@ -10,8 +10,8 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
-from planner.comparison.changed_values import changed_values
 from planner.engine import plan_json
+from planner.engine.comparison.changed_values import changed_values
 from planner.engine.core.plan import Plan
 from planner.engine.importers.plan_pdf import NotAPlanFile, plan_from_pdf
 from planner.models import Action

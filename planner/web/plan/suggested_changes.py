@@ -11,7 +11,7 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
-from planner.comparison.changed_values import changed_values
+from planner.engine.comparison.changed_values import changed_values
 from planner.models import Plan as PlanRow
 from planner.services.plans.designing import held_back, set_held_since
 from planner.services.plans.saving import save_derived_plan

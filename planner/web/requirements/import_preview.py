@@ -7,9 +7,9 @@ from typing import Any
 
 from django.core.paginator import Paginator
 
-from planner.comparison.change_lines import change_lines, item_name
-from planner.comparison.changed_values import REMOVED, changed_value
-from planner.comparison.changes import changes
+from planner.engine.comparison.change_lines import change_lines, item_name
+from planner.engine.comparison.changed_values import REMOVED, changed_value
+from planner.engine.comparison.changes import changes
 from planner.engine.core.formatting import NARROW, gib, number, storage_size, value_text
 from planner.engine.core.labels import label
 from planner.engine.core.plan import Plan

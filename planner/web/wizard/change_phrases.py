@@ -7,13 +7,13 @@ from typing import Any
 
 from django.forms import BooleanField
 
-from planner.comparison.workload import describe_growth, describe_vms
 from planner.designer.answering import answers_of
 from planner.designer.nic_cards import NicKind
 from planner.designer.questions.answers import Answers
 from planner.designer.questions.cards import Card
 from planner.designer.questions.project import named_vms
 from planner.designer.stages.vms import placeholders
+from planner.engine.comparison.workload import describe_growth, describe_vms
 from planner.engine.core.formatting import (
     and_list,
     choice,

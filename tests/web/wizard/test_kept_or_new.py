@@ -4,9 +4,9 @@ from functools import cache
 
 import pytest
 
-from planner.comparison.planned_values import planned_values
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.planned_changes import add_node, replace_servers
+from planner.engine.comparison.planned_values import planned_values
 from planner.engine.core.baseline import devices, existing_device, retired_devices, start_change
 from planner.engine.core.paths import with_value
 from planner.engine.offers.pieces import pieces

@@ -2,8 +2,8 @@
 
 from dataclasses import dataclass
 
-from planner.comparison.change_lines import ChangeLine, change_lines, item_name
-from planner.comparison.changes import changes
+from planner.engine.comparison.change_lines import ChangeLine, change_lines, item_name
+from planner.engine.comparison.changes import changes
 from planner.engine.core.plan import Plan
 
 ADDED, REMOVED = "Added", "Removed"

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from planner.comparison.change_lines import change_lines
-from planner.comparison.changed_values import ChangedValue, changed_value
-from planner.comparison.changes import Change, ChangeLocation, changes
+from planner.engine.comparison.change_lines import change_lines
+from planner.engine.comparison.changed_values import ChangedValue, changed_value
+from planner.engine.comparison.changes import Change, ChangeLocation, changes
 from planner.engine.core.baseline import DEVICE_LISTS, existing_device, renamed_baseline
 from planner.engine.core.paths import part_at, replace_at
 from planner.engine.core.plan import Plan

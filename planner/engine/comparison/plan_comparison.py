@@ -3,11 +3,11 @@
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from planner.comparison.change_lines import ChangeLine, change_lines
-from planner.comparison.changed_values import changed_value
-from planner.comparison.changes import changes, new_names
-from planner.comparison.findings import FindingLine, FindingsComparison, compare_findings
-from planner.comparison.summary import changes_summary
+from planner.engine.comparison.change_lines import ChangeLine, change_lines
+from planner.engine.comparison.changed_values import changed_value
+from planner.engine.comparison.changes import changes, new_names
+from planner.engine.comparison.findings import FindingLine, FindingsComparison, compare_findings
+from planner.engine.comparison.summary import changes_summary
 from planner.engine.rules import Report
 
 

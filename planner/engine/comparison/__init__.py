@@ -3,11 +3,11 @@
 Like ``planner.engine.core``, this package is pure Python.
 """
 
-from planner.comparison.change_lines import ChangeLine, change_lines, lines_by_section
-from planner.comparison.changes import Change, changes, new_names
-from planner.comparison.findings import FindingLine, FindingsComparison, compare_findings
-from planner.comparison.plan_comparison import PlanComparison, compare_plans
-from planner.comparison.summary import changes_summary
+from planner.engine.comparison.change_lines import ChangeLine, change_lines, lines_by_section
+from planner.engine.comparison.changes import Change, changes, new_names
+from planner.engine.comparison.findings import FindingLine, FindingsComparison, compare_findings
+from planner.engine.comparison.plan_comparison import PlanComparison, compare_plans
+from planner.engine.comparison.summary import changes_summary
 
 __all__ = [
     "Change",

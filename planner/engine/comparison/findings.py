@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Any
 
-from planner.comparison.change_lines import short_names
+from planner.engine.comparison.change_lines import short_names
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import names_in, part_at, path
 from planner.engine.core.plan import Plan

@@ -4,7 +4,7 @@ from collections.abc import Hashable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from planner.comparison.changes import ORDER, Change
+from planner.engine.comparison.changes import ORDER, Change
 from planner.engine.core import sections
 from planner.engine.core.formatting import labelled_value, labelled_values, value_text
 from planner.engine.core.grouping import by_key

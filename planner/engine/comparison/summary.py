@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from planner.comparison.change_lines import (
+from planner.engine.comparison.change_lines import (
     ChangeLine,
     change_lines,
     item_kind,
@@ -10,7 +10,7 @@ from planner.comparison.change_lines import (
     lines_by_section,
     short_names,
 )
-from planner.comparison.changes import ORDER, changes
+from planner.engine.comparison.changes import ORDER, changes
 from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.formatting import NOT_DECIDED, UNDECIDED, join_names
 from planner.engine.core.labels import label, lower_first
