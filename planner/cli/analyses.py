@@ -10,7 +10,7 @@ from planner.cli.options import add_format_option, add_plan_argument
 from planner.cli.output import OK, print_json, print_lines
 from planner.engine.analysis.failures.components import KINDS
 from planner.engine.core.labels import version_name
-from planner.validation.forecast import OUTCOME_WORDS, ExpectedOutcome, Forecast, forecast
+from planner.engine.validation.forecast import OUTCOME_WORDS, ExpectedOutcome, Forecast, forecast
 
 
 def add_forecast_options(command: argparse.ArgumentParser) -> None:

@@ -31,8 +31,8 @@ from planner.engine.importers.cluster_report import (
 )
 from planner.engine.importers.cluster_report.report import MAX_BYTES
 from planner.engine.schema.fields import normalize_date
-from planner.validation.draft_plan import MISSING, plan_from_validation_report
-from planner.validation.report_files.reader import NotAReportError, may_be_report
+from planner.engine.validation.draft_plan import MISSING, plan_from_validation_report
+from planner.engine.validation.report_files.reader import NotAReportError, may_be_report
 
 AS_PLANNED, DRIFT_FOUND = 0, 1
 NEEDS_CLUSTER_REPORT = (

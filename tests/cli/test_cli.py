@@ -10,7 +10,7 @@ import pytest
 from planner import cli, models
 from planner.engine import plan_json
 from planner.engine.rules import RULES
-from planner.validation.draft_plan import MISSING
+from planner.engine.validation.draft_plan import MISSING
 from tests.support.builders import EXAMPLES, example
 
 VALIDATION_REPORT = Path(__file__).parent.parent / "data" / "validation-report" / "windows-2016.htm"

@@ -4,7 +4,7 @@ import pytest
 
 from planner.documents.chapters.annex import forecast_blocks
 from planner.engine.rules import check
-from planner.validation.forecast import forecast
+from planner.engine.validation.forecast import forecast
 from tests.support.builders import example
 
 

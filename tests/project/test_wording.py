@@ -130,7 +130,7 @@ NOT_OURS = {  # headers and rows of imported lists, including former ones; Micro
     "planner/engine/former_wording/grid_labels.py",
     "planner/engine/importers/known_headers.py",
     "planner/engine/importers/left_out.py",
-    "planner/validation/forecast/inventory_tests.py",
+    "planner/engine/validation/forecast/inventory_tests.py",
 }
 KEPT = {  # exact strings with a retired term, which must not change
     # Exported column headers

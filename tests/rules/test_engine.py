@@ -18,8 +18,8 @@ from planner.engine.rules.base import Problem, Rule
 from planner.engine.rules.facts import facts
 from planner.engine.rules.pack import PACK_FOLDERS, _digest
 from planner.engine.schema import AcceptedFinding
+from planner.engine.validation.forecast import TESTS
 from planner.paths import source_files
-from planner.validation.forecast import TESTS
 from tests.support.builders import EXAMPLES, a_plan, example
 from tests.support.commands import ROOT
 

@@ -7,6 +7,7 @@ import pytest
 from django.core.files.base import ContentFile
 from django.db import IntegrityError, transaction
 
+from planner.engine.validation.report import ValidationReport
 from planner.models import Export, Plan as PlanRow
 from planner.models.documents import document_storage
 from planner.services import jobs
@@ -18,7 +19,6 @@ from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan
 from planner.services.teams import teams
 from planner.services.validation import store_validation_report
-from planner.validation.report import ValidationReport
 from tests.support.builders import a_plan
 
 pytestmark = pytest.mark.django_db

@@ -8,13 +8,18 @@ from django.urls import reverse
 from planner.designer.quick_start import quick_start
 from planner.documents.build_progress import acceptance_progress
 from planner.engine.rules import check
+from planner.engine.validation.forecast import ExpectedOutcome, forecast
+from planner.engine.validation.report import (
+    ReportedNode,
+    ReportedOutcome,
+    ReportedTest,
+    ValidationReport,
+)
 from planner.models import Plan as PlanRow
 from planner.services.build_records import mark_tasks_complete
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
 from planner.services.validation import store_validation_report
-from planner.validation.forecast import ExpectedOutcome, forecast
-from planner.validation.report import ReportedNode, ReportedOutcome, ReportedTest, ValidationReport
 from tests.support.jobs import open_page
 from tests.support.projects import reloaded
 from tests.web.wizard.pages import Page, text_of, visit

@@ -3,8 +3,8 @@ from pathlib import Path
 
 from planner.engine.core.plan import VERSIONS
 from planner.engine.rules import RULES
-from planner.validation.forecast import CATEGORIES, TESTS, find_test
-from planner.validation.forecast.tests import ELLIPSIS
+from planner.engine.validation.forecast import CATEGORIES, TESTS, find_test
+from planner.engine.validation.forecast.tests import ELLIPSIS
 
 NAMED = json.loads((Path(__file__).parent.parent / "data" / "validation-tests.json").read_text())
 

@@ -4,10 +4,15 @@ import datetime
 
 import pytest
 
-from planner.validation.comparison import ForecastMatch, compare_with_forecast
-from planner.validation.forecast import TESTS, ExpectedOutcome, Forecast, ForecastLine
-from planner.validation.report import ReportedNode, ReportedOutcome, ReportedTest, ValidationReport
-from planner.validation.report_mismatches import (
+from planner.engine.validation.comparison import ForecastMatch, compare_with_forecast
+from planner.engine.validation.forecast import TESTS, ExpectedOutcome, Forecast, ForecastLine
+from planner.engine.validation.report import (
+    ReportedNode,
+    ReportedOutcome,
+    ReportedTest,
+    ValidationReport,
+)
+from planner.engine.validation.report_mismatches import (
     possible_times,
     ran_surely_before,
     report_mismatches,

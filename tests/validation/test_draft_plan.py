@@ -5,10 +5,10 @@ import pytest
 from planner.engine import plan_json, sandbox
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Interface
-from planner.validation import draft_plan
-from planner.validation.draft_plan import UNNAMED_SWITCH, plan_from_validation_report
-from planner.validation.report_files.reader import TOO_MUCH, NotAReportError, may_be_report
-from planner.validation.report_files.terms import CUT_OFF
+from planner.engine.validation import draft_plan
+from planner.engine.validation.draft_plan import UNNAMED_SWITCH, plan_from_validation_report
+from planner.engine.validation.report_files.reader import TOO_MUCH, NotAReportError, may_be_report
+from planner.engine.validation.report_files.terms import CUT_OFF
 
 NODES = ("HV01.contoso.com", "HV02.contoso.com")
 NETWORKS = "Validate Cluster Network Configuration"

@@ -5,7 +5,7 @@ import pytest
 from planner.engine.core.plan import VERSIONS
 from planner.engine.rules import check
 from planner.engine.schema import Directory, Host, Storage, VirtualSan
-from planner.validation.forecast import ExpectedOutcome, forecast
+from planner.engine.validation.forecast import ExpectedOutcome, forecast
 from tests.designs import DESIGNS
 from tests.support.builders import a_node, a_plan, an_array, example
 

@@ -8,16 +8,16 @@ from pathlib import Path
 import pytest
 
 from planner.engine import plan_json, sandbox
-from planner.validation.report import (
+from planner.engine.validation.report import (
     MessageLevel,
     ReportedNode,
     ReportedOutcome,
     ReportMessage,
     ValidationReport,
 )
-from planner.validation.report_files import html_report, reader
-from planner.validation.report_files.reader import NotAReportError, report_from_file
-from planner.validation.report_files.terms import CUT_OFF, MAX_INFO, MAX_MARKED, NOT_A_REPORT
+from planner.engine.validation.report_files import html_report, reader
+from planner.engine.validation.report_files.reader import NotAReportError, report_from_file
+from planner.engine.validation.report_files.terms import CUT_OFF, MAX_INFO, MAX_MARKED, NOT_A_REPORT
 
 SAMPLE = Path(__file__).parent.parent / "data" / "validation-report" / "windows-2016.htm"
 DATA = SAMPLE.read_bytes()

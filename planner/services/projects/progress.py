@@ -5,10 +5,10 @@ from dataclasses import dataclass
 
 from planner.documents.build_progress import acceptance_progress, build_state, step_progress
 from planner.engine.core.formatting import pluralize
+from planner.engine.validation.coverage import Coverage
 from planner.models import Plan as PlanRow
 from planner.services.build_records import attempts
 from planner.services.validation import coverage_of
-from planner.validation.coverage import Coverage
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

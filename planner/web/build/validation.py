@@ -12,26 +12,26 @@ from planner.engine.core.labels import label
 from planner.engine.core.paths import names_in
 from planner.engine.core.subject_labels import field_at, subjects_label
 from planner.engine.rules import Unknown
-from planner.models import ValidationFile
-from planner.services import validation
-from planner.services.clients.client_change import since_client_change
-from planner.services.cluster_reports import reports_of
-from planner.validation.comparison import ComparedTest, ForecastMatch, compare_with_forecast
-from planner.validation.coverage import Coverage
-from planner.validation.forecast import OUTCOME_WORDS, ExpectedOutcome, Forecast, forecast
-from planner.validation.report import (
+from planner.engine.validation.comparison import ComparedTest, ForecastMatch, compare_with_forecast
+from planner.engine.validation.coverage import Coverage
+from planner.engine.validation.forecast import OUTCOME_WORDS, ExpectedOutcome, Forecast, forecast
+from planner.engine.validation.report import (
     MessageLevel,
     ReportedOutcome,
     ValidationReport,
     report_headline,
     report_summary,
 )
-from planner.validation.report_mismatches import (
+from planner.engine.validation.report_mismatches import (
     CHANGED,
     is_for_other_nodes,
     ran_surely_before,
     report_mismatches,
 )
+from planner.models import ValidationFile
+from planner.services import validation
+from planner.services.clients.client_change import since_client_change
+from planner.services.cluster_reports import reports_of
 from planner.web.build.report_upload import take_report
 from planner.web.build.uploaded_reports import select_report
 from planner.web.findings.findings import LinkedFinding

@@ -4,8 +4,8 @@ from codecs import BOM_UTF8, BOM_UTF16_LE
 from pathlib import PurePath
 from typing import Any
 
-from planner.validation.report import ValidationReport
-from planner.validation.report_files import reader
+from planner.engine.validation.report import ValidationReport
+from planner.engine.validation.report_files import reader
 
 ENDINGS = (".htm", ".html", ".mht", ".mhtml", ".xml")  # of a validation report
 REPORT_TYPES = ",".join((*ENDINGS, ".json"))

@@ -14,10 +14,10 @@ from planner.documents.cluster_report_script import report_script
 from planner.engine.core.plan import Plan
 from planner.engine.importers.cluster_report import NotAClusterReportError, check_size_and_format
 from planner.engine.importers.cluster_report.report import MAX_BYTES, TOO_LARGE
+from planner.engine.validation.report_files.reader import NotAReportError
 from planner.models import Team
 from planner.services.cluster_reports import store_cluster_report
 from planner.services.plans.today import create_project
-from planner.validation.report_files.reader import NotAReportError
 from planner.web.forms.report_files import REPORT_TYPES, is_json
 from planner.web.forms.team_choice import TeamChoice
 from planner.web.forms.upload_form import UploadForm

@@ -12,11 +12,11 @@ from django.http import HttpResponse, QueryDict
 from django.shortcuts import redirect
 
 from planner.engine.core.plan import Plan
+from planner.engine.validation.draft_plan import MISSING, plan_from_validation_report
+from planner.engine.validation.report import ValidationReport
 from planner.models import Team
 from planner.services.plans.today import create_project
 from planner.services.validation import store_validation_report
-from planner.validation.draft_plan import MISSING, plan_from_validation_report
-from planner.validation.report import ValidationReport
 from planner.web.forms.report_files import read_validation_file
 from planner.web.http import PageRequest
 

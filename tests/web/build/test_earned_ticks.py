@@ -12,6 +12,7 @@ from planner.documents.content.document_info import Attempt, DocumentInfo
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, part_at, with_value
 from planner.engine.schema import Witness
+from planner.engine.validation.report import ReportedNode, ReportedOutcome
 from planner.services.build_records import attempts, mark_tasks_complete
 from planner.services.clients.client_choice import ClientChange
 from planner.services.documents.metadata import document_info
@@ -20,7 +21,6 @@ from planner.services.plans.undo import undo_save
 from planner.services.projects.plan_stage import plan_stage
 from planner.services.projects.stages import set_closed
 from planner.services.validation import coverage_of
-from planner.validation.report import ReportedNode, ReportedOutcome
 from tests.orders.deal import two_options
 from tests.second_week.projects import small_cluster
 from tests.support.builders import a_plan

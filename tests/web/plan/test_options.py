@@ -14,6 +14,7 @@ from django.utils import timezone
 from planner.engine.offers.schema import Price
 from planner.engine.rules import pack_version
 from planner.engine.schema import Client
+from planner.engine.validation.report import ReportedTest, ValidationReport
 from planner.models import Guest, Order, Plan as PlanRow
 from planner.services import sharing
 from planner.services.api_tokens import create_token
@@ -22,7 +23,6 @@ from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.teams import teams
 from planner.services.validation import store_validation_report
-from planner.validation.report import ReportedTest, ValidationReport
 from tests.support.builders import a_node
 from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
 from tests.support.stages import summaries

@@ -11,10 +11,14 @@ from email import message_from_bytes, policy
 from email.message import EmailMessage
 
 from planner.engine import plan_json, sandbox
-from planner.validation.report import ReportedOutcome, ValidationReport
-from planner.validation.report_files.html_report import HtmlPage, HtmlSection, report_from_page
-from planner.validation.report_files.terms import NOT_A_REPORT, UPLOAD_HINT, outcome_of
-from planner.validation.report_files.xml_report import report_from_xml
+from planner.engine.validation.report import ReportedOutcome, ValidationReport
+from planner.engine.validation.report_files.html_report import (
+    HtmlPage,
+    HtmlSection,
+    report_from_page,
+)
+from planner.engine.validation.report_files.terms import NOT_A_REPORT, UPLOAD_HINT, outcome_of
+from planner.engine.validation.report_files.xml_report import report_from_xml
 
 IS_PDF = f"PDF files are not supported. {UPLOAD_HINT}"
 IS_ARCHIVE = (

@@ -4,11 +4,11 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
 from planner.engine.core.plan import Plan
-from planner.validation.comparison import REPORTED_SEVERITY
-from planner.validation.forecast.catalogue import find_test, tests_of
-from planner.validation.forecast.engine import why_skipped
-from planner.validation.report import ReportedOutcome, ValidationReport
-from planner.validation.report_mismatches import name_key, report_mismatches
+from planner.engine.validation.comparison import REPORTED_SEVERITY
+from planner.engine.validation.forecast.catalogue import find_test, tests_of
+from planner.engine.validation.forecast.engine import why_skipped
+from planner.engine.validation.report import ReportedOutcome, ValidationReport
+from planner.engine.validation.report_mismatches import name_key, report_mismatches
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -3,15 +3,15 @@
 from functools import cache
 
 from planner.engine.schema.fields import Version
-from planner.validation.forecast.cluster_tests import (
+from planner.engine.validation.forecast.cluster_tests import (
     CLUSTER_TESTS,
     HYPER_V_TESTS,
     NETWORK_TESTS,
     SPACES_DIRECT_TESTS,
 )
-from planner.validation.forecast.host_tests import STORAGE_TESTS, SYSTEM_TESTS
-from planner.validation.forecast.inventory_tests import LISTS
-from planner.validation.forecast.tests import ELLIPSIS, ClusterTest
+from planner.engine.validation.forecast.host_tests import STORAGE_TESTS, SYSTEM_TESTS
+from planner.engine.validation.forecast.inventory_tests import LISTS
+from planner.engine.validation.forecast.tests import ELLIPSIS, ClusterTest
 
 TESTS: dict[str, ClusterTest] = {
     test.id: test

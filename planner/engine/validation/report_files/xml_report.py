@@ -9,14 +9,14 @@ from xml.etree import ElementTree
 from xml.etree.ElementTree import Element
 
 from planner.engine import sandbox
-from planner.validation.report import (
+from planner.engine.validation.report import (
     MessageLevel,
     ReportedOutcome,
     ReportedTest,
     ReportMessage,
     ValidationReport,
 )
-from planner.validation.report_files.terms import (
+from planner.engine.validation.report_files.terms import (
     CUT_OFF,
     NOT_A_REPORT,
     important_lines,

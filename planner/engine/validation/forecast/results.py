@@ -12,8 +12,13 @@ from planner.engine.core.plan import at_least
 from planner.engine.core.subject_labels import field_at, subject_label
 from planner.engine.rules import Finding, Unknown
 from planner.engine.schema.fields import Version
-from planner.validation.forecast.catalogue import CATEGORIES
-from planner.validation.forecast.tests import ELLIPSIS, OUTCOME_WORDS, ClusterTest, ExpectedOutcome
+from planner.engine.validation.forecast.catalogue import CATEGORIES
+from planner.engine.validation.forecast.tests import (
+    ELLIPSIS,
+    OUTCOME_WORDS,
+    ClusterTest,
+    ExpectedOutcome,
+)
 
 FORMAT = "cluster-plan-forecast/1"
 

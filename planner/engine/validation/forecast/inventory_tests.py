@@ -3,8 +3,8 @@
 A definition can say what the engineer should compare with the plan in the test's output.
 """
 
-from planner.validation.forecast import special_cases
-from planner.validation.forecast.tests import (
+from planner.engine.validation.forecast import special_cases
+from planner.engine.validation.forecast.tests import (
     CLUSTER,
     ELLIPSIS,
     HYPER_V,

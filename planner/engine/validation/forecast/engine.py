@@ -8,9 +8,9 @@ from planner.engine.core.paths import first_field
 from planner.engine.core.plan import Plan
 from planner.engine.rules import Finding, Report, Unknown
 from planner.engine.rules.queries.storage import BLOCK
-from planner.validation.forecast.catalogue import tests_of
-from planner.validation.forecast.results import Forecast, ForecastLine
-from planner.validation.forecast.tests import (
+from planner.engine.validation.forecast.catalogue import tests_of
+from planner.engine.validation.forecast.results import Forecast, ForecastLine
+from planner.engine.validation.forecast.tests import (
     CLUSTER,
     SPACES_DIRECT,
     STORAGE,

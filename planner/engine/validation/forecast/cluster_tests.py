@@ -1,7 +1,7 @@
 """Test-Cluster test definitions for networks, Hyper-V, the cluster and Storage Spaces Direct."""
 
-from planner.validation.forecast import special_cases
-from planner.validation.forecast.tests import (
+from planner.engine.validation.forecast import special_cases
+from planner.engine.validation.forecast.tests import (
     CLUSTER,
     ELLIPSIS,
     HYPER_V,

@@ -1,6 +1,6 @@
 """Result texts, error messages and text helpers shared by the Test-Cluster report parsers."""
 
-from planner.validation.report import MessageLevel, ReportedOutcome, ReportMessage
+from planner.engine.validation.report import MessageLevel, ReportedOutcome, ReportMessage
 
 UPLOAD_HINT = (
     "Upload the .htm file whose name begins with “Validation Report” from the "

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from html.parser import HTMLParser
 
 from planner.engine import sandbox
-from planner.validation.report import (
+from planner.engine.validation.report import (
     MessageLevel,
     ReportedNode,
     ReportedOutcome,
@@ -17,7 +17,7 @@ from planner.validation.report import (
     ReportMessage,
     ValidationReport,
 )
-from planner.validation.report_files.terms import (
+from planner.engine.validation.report_files.terms import (
     CUT_OFF,
     NOT_A_REPORT,
     UPLOAD_HINT,

@@ -1,14 +1,14 @@
 """Forecast the result of each test in Microsoft's cluster validation (Test-Cluster)."""
 
-from planner.validation.forecast.catalogue import CATEGORIES, TESTS, find_test
-from planner.validation.forecast.engine import forecast
-from planner.validation.forecast.results import (
+from planner.engine.validation.forecast.catalogue import CATEGORIES, TESTS, find_test
+from planner.engine.validation.forecast.engine import forecast
+from planner.engine.validation.forecast.results import (
     Forecast,
     ForecastCategory,
     ForecastLine,
     group_by_category,
 )
-from planner.validation.forecast.tests import OUTCOME_WORDS, ClusterTest, ExpectedOutcome
+from planner.engine.validation.forecast.tests import OUTCOME_WORDS, ClusterTest, ExpectedOutcome
 
 __all__ = [
     "CATEGORIES",

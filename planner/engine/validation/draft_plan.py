@@ -22,11 +22,15 @@ from planner.engine.importers.cluster_report.nodes import DISK_BUSES, MEDIA, PRO
 from planner.engine.importers.cluster_report.platform import version_of_build
 from planner.engine.importers.cluster_report.reading import Part, find_by_name, free_name
 from planner.engine.schema.fields import Version, one_line
-from planner.validation.report import ReportedNode, ValidationReport
-from planner.validation.report_files.reader import TOO_MUCH, read_in_child, report_and_sections
-from planner.validation.report_files.tables import Record, Tables, server_key
-from planner.validation.report_files.terms import UPLOAD_HINT
-from planner.validation.report_mismatches import computer_name, possible_times
+from planner.engine.validation.report import ReportedNode, ValidationReport
+from planner.engine.validation.report_files.reader import (
+    TOO_MUCH,
+    read_in_child,
+    report_and_sections,
+)
+from planner.engine.validation.report_files.tables import Record, Tables, server_key
+from planner.engine.validation.report_files.terms import UPLOAD_HINT
+from planner.engine.validation.report_mismatches import computer_name, possible_times
 
 Subnet = ipaddress.IPv4Network | ipaddress.IPv6Network
 

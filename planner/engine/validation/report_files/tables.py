@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from planner.engine.schema.fields import one_line
-from planner.validation.report_files.html_report import HtmlSection
+from planner.engine.validation.report_files.html_report import HtmlSection
 
 NOTHING = ("", "value not found", "<unknown>", "unknown")  # placeholders for no value
 FLAGS = {"true": True, "yes": True, "false": False, "no": False}

@@ -3,10 +3,10 @@
 from dataclasses import dataclass
 from enum import StrEnum
 
-from planner.validation.forecast.catalogue import find_test
-from planner.validation.forecast.results import Forecast, ForecastLine
-from planner.validation.forecast.tests import ExpectedOutcome
-from planner.validation.report import ReportedOutcome, ReportedTest, ValidationReport
+from planner.engine.validation.forecast.catalogue import find_test
+from planner.engine.validation.forecast.results import Forecast, ForecastLine
+from planner.engine.validation.forecast.tests import ExpectedOutcome
+from planner.engine.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 
 
 class ForecastMatch(StrEnum):

@@ -15,7 +15,7 @@ from planner.engine.core.labels import choices
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 from planner.engine.schema.fields import Version
-from planner.validation.report import ReportedNode, ValidationReport
+from planner.engine.validation.report import ReportedNode, ValidationReport
 
 BUILDS: dict[str, Version] = {
     "7600": "2008r2",

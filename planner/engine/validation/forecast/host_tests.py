@@ -1,7 +1,7 @@
 """Test-Cluster test definitions for shared storage and the operating system of the nodes."""
 
-from planner.validation.forecast import special_cases
-from planner.validation.forecast.tests import STORAGE, SYSTEM, ClusterTest
+from planner.engine.validation.forecast import special_cases
+from planner.engine.validation.forecast.tests import STORAGE, SYSTEM, ClusterTest
 
 STORAGE_TESTS = (
     ClusterTest(

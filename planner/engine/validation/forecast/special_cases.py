@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.rules import Unknown
-from planner.validation.forecast.tests import DesignRemark, ExpectedOutcome
+from planner.engine.validation.forecast.tests import DesignRemark, ExpectedOutcome
 
 Notes = Iterator[DesignRemark | Unknown]
 
