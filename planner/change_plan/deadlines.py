@@ -11,7 +11,7 @@ from planner.engine.core.labels import version_name
 from planner.engine.core.lifecycle import SUPPORT
 from planner.engine.core.plan import Plan
 from planner.engine.schema.fields import Version
-from planner.vm_moves.choices import subscription_end
+from planner.engine.vm_moves.choices import subscription_end
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,7 +9,7 @@ from planner.engine.core.computer_names import computer_name
 from planner.engine.core.kept_hosts import kept_hosts, kept_node_names
 from planner.engine.core.name_series import free_names
 from planner.engine.core.plan import Plan
-from planner.vm_moves.choices import host_computer_names
+from planner.engine.vm_moves.choices import host_computer_names
 
 
 def without_host_names(plan: Plan, others: Sequence[Plan]) -> Plan:

@@ -18,9 +18,9 @@ from planner.engine.importers.vms.selection import RUNNING, ImportChoices, exclu
 from planner.engine.schema import Vm
 from planner.engine.sizing.totals import rows_from_totals
 from planner.engine.sizing.vms import POWERED_OFF
-from planner.vm_moves.appliances import retired_appliances, with_retired
-from planner.vm_moves.choices import choices_of
-from planner.vm_moves.rows import entered_row, implied_rules
+from planner.engine.vm_moves.appliances import retired_appliances, with_retired
+from planner.engine.vm_moves.choices import choices_of
+from planner.engine.vm_moves.rows import entered_row, implied_rules
 
 OTHER_CLUSTER = "Cluster not selected"
 REMOVED = "Removed from the plan"

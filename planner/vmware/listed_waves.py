@@ -10,8 +10,8 @@ from planner.change_plan.new_cluster.wave_timing import copy_minutes
 from planner.engine.core.formatting import date, hours
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.vm_moves.choices import source_platform
-from planner.vm_moves.methods import METHODS, MoveMethod, method_for
+from planner.engine.vm_moves.choices import source_platform
+from planner.engine.vm_moves.methods import METHODS, MoveMethod, method_for
 
 GUESSED_VMS = "The plan only guesses which VMs are on this wave's volumes. Check them on site."
 

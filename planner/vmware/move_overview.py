@@ -26,7 +26,7 @@ from planner.engine.sizing.server_choice import (
     compare_servers,
 )
 from planner.engine.sizing.vms import is_sized
-from planner.vm_moves.obstacles import ObstacleLevel, summarize_obstacles
+from planner.engine.vm_moves.obstacles import ObstacleLevel, summarize_obstacles
 from planner.vmware.clusters import (
     ClusterComparison,
     ClusterPart,

@@ -12,8 +12,8 @@ from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import hours
 from planner.engine.core.plan import Plan
 from planner.engine.importers.table_export import ExportTable, write_workbook
-from planner.vm_moves.methods import METHODS
-from planner.vm_moves.obstacles import OBSTACLES, ObstacleLevel
+from planner.engine.vm_moves.methods import METHODS
+from planner.engine.vm_moves.obstacles import OBSTACLES, ObstacleLevel
 from planner.vmware.listed_waves import ListedWave, kept_host_notes, listed_waves, used_methods
 
 Row = tuple[str | float, ...]

@@ -12,10 +12,10 @@ import clusterwright
 from planner.engine.core.paths import with_value
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import MaintenanceWindow, OldHost, Processor, TaskEdit
+from planner.engine.vm_moves.choices import choices_of, offered_methods
 from planner.services.offers.options import options_of
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan
-from planner.vm_moves.choices import choices_of, offered_methods
 from tests.change_plan.migrations import XEON, with_work
 from tests.documents.replacements import SOUND
 from tests.support.exports import NEW, rvtools, vm_row

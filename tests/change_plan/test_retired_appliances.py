@@ -17,9 +17,9 @@ from planner.engine.importers.vms.inventory import PLAIN_LIST, Inventory
 from planner.engine.rules import check
 from planner.engine.schema import Application, VmSource
 from planner.engine.sizing.counted_vms import count_vms
-from planner.vm_moves.appliances import with_confirmed, with_migrated, with_retired
-from planner.vm_moves.choices import choices_of
-from planner.vm_moves.rows import entered_row
+from planner.engine.vm_moves.appliances import with_confirmed, with_migrated, with_retired
+from planner.engine.vm_moves.choices import choices_of
+from planner.engine.vm_moves.rows import entered_row
 from tests.change_plan.migrations import contents, warnings, wave_with, waves
 from tests.change_plan.test_even_waves import as_stored, kept, replacement, to_new_servers
 from tests.support.generated import count_cases

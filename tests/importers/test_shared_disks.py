@@ -10,7 +10,7 @@ from planner.engine.importers.cluster_report import new_plan
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.sizing.counted_vms import count_vms
-from planner.vm_moves.rows import planned_row, shared_files, used_gib
+from planner.engine.vm_moves.rows import planned_row, shared_files, used_gib
 from tests.importers.test_vm_exports import read
 from tests.support.cluster_reports import parsed, report_of
 from tests.support.workbooks import workbook

@@ -9,10 +9,10 @@ from planner.engine.analysis.waves import MoveRules
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.importers.vms.inventory import SourceDisk, SourceNic, SourceVm, Trait
 from planner.engine.schema import Application
+from planner.engine.vm_moves.obstacles import OBSTACLES, obstacles_of
 from planner.services.former_moves.groups import propose_groups
 from planner.services.former_moves.packing import plan_waves
 from planner.services.moves import pack_inventory, unpack_inventory
-from planner.vm_moves.obstacles import OBSTACLES, obstacles_of
 
 WEB = SourceVm(
     row=2,

@@ -21,7 +21,7 @@ from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Vm
-from planner.vm_moves.choices import rollback_days
+from planner.engine.vm_moves.choices import rollback_days
 
 SETTING = (Difference(COMPATIBILITY_MODE, tuple(names_in(COMPATIBILITY_MODE)), False, True),)
 

@@ -18,7 +18,7 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.renaming import without_broken_references
 from planner.engine.schema import Witness
-from planner.vm_moves.choices import choices_of, rollback_days
+from planner.engine.vm_moves.choices import choices_of, rollback_days
 
 MAX_NAMES = 4
 

@@ -10,8 +10,8 @@ from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.schema import OldHost
-from planner.vm_moves.appliances import possible_appliances
-from planner.vm_moves.choices import source_platform
+from planner.engine.vm_moves.appliances import possible_appliances
+from planner.engine.vm_moves.choices import source_platform
 
 REASONS_BETWEEN_HOSTS: dict[StopCause, str] = STOP_REASONS | {
     "version": "The other host runs a version of Windows Server that may not import the VMs, so "

@@ -15,7 +15,7 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.ownership import added_capacity_gib
 from planner.engine.core.plan import Plan, at_least
-from planner.vm_moves.choices import choices_of, source_platform
+from planner.engine.vm_moves.choices import choices_of, source_platform
 
 
 def site_checks(plan: Plan, change: ChangePlan) -> Iterator[Confirmation]:

@@ -17,7 +17,7 @@ from planner.change_plan.work import RetireCluster
 from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
-from planner.vm_moves.methods import METHODS
+from planner.engine.vm_moves.methods import METHODS
 
 COMPATIBLE = Effect("none", "The processors are compatible, so the VMs move while they run.")
 UNTIL_FIRST_MOVE = Effect(

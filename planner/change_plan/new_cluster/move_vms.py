@@ -15,7 +15,7 @@ from planner.change_plan.new_cluster.wave_timing import (
 from planner.change_plan.work import VolumeChange, Work
 from planner.engine.core.formatting import and_list, join_names
 from planner.engine.schema.migration import Method
-from planner.vm_moves.methods import METHODS
+from planner.engine.vm_moves.methods import METHODS
 
 
 @dataclass(frozen=True, kw_only=True)

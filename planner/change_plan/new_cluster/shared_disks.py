@@ -7,7 +7,7 @@ from planner.engine.analysis.placement.model import instance_names
 from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import has_shared_disk
-from planner.vm_moves.rows import shared_files
+from planner.engine.vm_moves.rows import shared_files
 
 
 def separated_vms(origin: Plan, wave_by_vm: Mapping[str, str]) -> list[tuple[str, ...]]:

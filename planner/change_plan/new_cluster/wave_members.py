@@ -5,7 +5,7 @@ from typing import Any
 
 from planner.change_plan.new_cluster.wave_timing import StopCause
 from planner.engine.schema.migration import Criticality, Method
-from planner.vm_moves.methods import METHODS
+from planner.engine.vm_moves.methods import METHODS
 
 CHANGED_SHARE = 0.05  # rule of thumb: the data that changes in the day before a cutover
 

@@ -12,10 +12,10 @@ from planner.engine.core.caching import once_per_plan
 from planner.engine.core.formatting import hours, join_names, whole_gib
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.vm_moves.choices import choices_of, chosen_method
-from planner.vm_moves.method_limits import FROM_BACKUP
-from planner.vm_moves.methods import METHODS, SHORTER_CUTOVER
-from planner.vm_moves.obstacles import BLOCKED, OBSTACLES
+from planner.engine.vm_moves.choices import choices_of, chosen_method
+from planner.engine.vm_moves.method_limits import FROM_BACKUP
+from planner.engine.vm_moves.methods import METHODS, SHORTER_CUTOVER
+from planner.engine.vm_moves.obstacles import BLOCKED, OBSTACLES
 
 
 def wave_remarks(plan: Plan, wave: MoveVms) -> Iterator[str]:

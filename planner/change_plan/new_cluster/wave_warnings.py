@@ -13,8 +13,8 @@ from planner.change_plan.work import PrepareMigration
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.plan import Plan
 from planner.engine.schema import OwnWork
-from planner.vm_moves.choices import choices_of, chosen_method
-from planner.vm_moves.methods import METHODS, SHORTER_CUTOVER
+from planner.engine.vm_moves.choices import choices_of, chosen_method
+from planner.engine.vm_moves.methods import METHODS, SHORTER_CUTOVER
 
 MANY_WEEKS = 26
 MANY_WINDOWS = 75

@@ -8,7 +8,7 @@ from planner.engine.core.kept_hosts import kept_node_names
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Drive, Hba
-from planner.vm_moves.choices import source_platform
+from planner.engine.vm_moves.choices import source_platform
 
 
 @stage(

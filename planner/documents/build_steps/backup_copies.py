@@ -10,8 +10,8 @@ from planner.engine.core.backup import Protection, backup_vm, protection_of, ret
 from planner.engine.core.formatting import gib, pluralize
 from planner.engine.core.plan import Plan
 from planner.engine.core.vm_origins import rows_of
-from planner.vm_moves.choices import wanted_methods
-from planner.vm_moves.method_limits import FROM_BACKUP
+from planner.engine.vm_moves.choices import wanted_methods
+from planner.engine.vm_moves.method_limits import FROM_BACKUP
 
 CONSOLE = "the backup console"
 LINUX = "Install Linux on it, format its backup volume with XFS, and give it no other role."

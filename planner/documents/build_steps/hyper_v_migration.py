@@ -16,7 +16,7 @@ from planner.documents.build_steps.waves.route import Route, existing_hosts
 from planner.documents.build_steps.waves.standalone import route_from_hosts
 from planner.documents.content.steps import Instruction
 from planner.engine.core.plan import Plan, at_least
-from planner.vm_moves.choices import wanted_methods
+from planner.engine.vm_moves.choices import wanted_methods
 
 FIRST_STEP = "prepare-migration"
 RETIRE_HOSTS = "retire-hyper-v-hosts"

@@ -12,7 +12,7 @@ from planner.documents.content.document_info import PublishedWave
 from planner.engine.core.formatting import date, pluralize
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
-from planner.vm_moves.choices import choices_of
+from planner.engine.vm_moves.choices import choices_of
 
 REPEAT = "Repeat the following steps for each wave, starting with the wave in"
 

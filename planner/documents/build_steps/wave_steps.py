@@ -20,8 +20,8 @@ from planner.engine.core.appliance_names import BACKUP
 from planner.engine.core.formatting import date, hours, pluralize, storage_size
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.vm_moves.choices import choices_of
-from planner.vm_moves.methods import METHODS
+from planner.engine.vm_moves.choices import choices_of
+from planner.engine.vm_moves.methods import METHODS
 
 METHOD, DOWNTIME, ROLLBACK = "Method", "Downtime", "Rollback"
 ACCEPTED = "Every VM in the wave runs on the cluster and has been approved by its tester."

@@ -23,7 +23,7 @@ from planner.documents.content.blocks import Block, Callout, Strong, Table, Text
 from planner.documents.content.document_info import DocumentInfo
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.vm_moves.choices import choices_of
+from planner.engine.vm_moves.choices import choices_of
 
 
 def obstacle_notice(plan: Plan) -> Iterator[Callout]:

@@ -11,7 +11,7 @@ from planner.documents.host_turns import HostTurn, host_turns
 from planner.engine.core.kept_hosts import keeps_name, kept_hosts
 from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.plan import Plan
-from planner.vm_moves.choices import source_platform
+from planner.engine.vm_moves.choices import source_platform
 
 PROHIBITIONS = {
     "network": "Do not reconfigure or unplug the switch ports that a host uses",

@@ -12,9 +12,9 @@ from planner.engine.core.formatting import hours
 from planner.engine.core.name_ranges import abbreviate_names
 from planner.engine.core.plan import Plan
 from planner.engine.offers.schema import Migration, MoveWave, Offer
-from planner.vm_moves.choices import chosen_method, rollback_days
-from planner.vm_moves.methods import METHODS
-from planner.vm_moves.obstacles import BLOCKED
+from planner.engine.vm_moves.choices import chosen_method, rollback_days
+from planner.engine.vm_moves.methods import METHODS
+from planner.engine.vm_moves.obstacles import BLOCKED
 
 DIGEST_PREFIX = "tasks-"  # Up to version 1.4.0, a digest confirmed the waves of another planner.
 MAX_NAMES = 6  # VM names listed per issue

@@ -11,12 +11,12 @@ from planner.engine import plan_json
 from planner.engine.analysis.placement.model import instance_names
 from planner.engine.core.plan import Plan
 from planner.engine.schema import FixedWave
+from planner.engine.vm_moves.choices import chosen_method
 from planner.models import ConvertedMove, Plan as PlanRow
 from planner.models.sections import MAX_CACHED_PLANS, content_key, plan_of
 from planner.services.former_moves.conversion import Conversion, convert
 from planner.services.outages import if_possible
 from planner.services.plans.former_files import lacks_migration
-from planner.vm_moves.choices import chosen_method
 
 CACHE_KEY = f"{__name__}.cache"  # on a row or a plan. Its dot keeps it from hiding an attribute.
 

@@ -9,12 +9,12 @@ from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.wave_summary import planned_waves_of
 from planner.engine.core.formatting import hours
 from planner.engine.core.plan import Plan
+from planner.engine.vm_moves.choices import chosen_method
+from planner.engine.vm_moves.methods import METHODS
 from planner.models import Plan as PlanRow
 from planner.services.former_moves.completion import conversion_of
 from planner.services.former_moves.conversion import Conversion
 from planner.services.former_moves.settings import USUAL
-from planner.vm_moves.choices import chosen_method
-from planner.vm_moves.methods import METHODS
 
 
 def is_still_confirmed(proposal: Proposal, clusters: Sequence[PlanRow]) -> bool:

@@ -7,9 +7,14 @@ from planner.engine.analysis.waves import MoveGroup, join_groups
 from planner.engine.core.guest_os import parse_guest_os
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.schema import Application
-from planner.vm_moves.groups import DATABASE, Separation, Unit, group_vms, moves_last
-from planner.vm_moves.obstacles import OBSTACLES, ObstacleLevel, count_remediations, obstacles_of
-from planner.vm_moves.rows import used_gib
+from planner.engine.vm_moves.groups import DATABASE, Separation, Unit, group_vms, moves_last
+from planner.engine.vm_moves.obstacles import (
+    OBSTACLES,
+    ObstacleLevel,
+    count_remediations,
+    obstacles_of,
+)
+from planner.engine.vm_moves.rows import used_gib
 
 
 def propose_groups(

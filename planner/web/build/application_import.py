@@ -13,9 +13,9 @@ from planner.engine.core.plan import Plan
 from planner.engine.importers.application_list import MAX_NAMED, ApplicationList, ListedVm
 from planner.engine.importers.import_report import ImportRemark
 from planner.engine.schema import Application
+from planner.engine.vm_moves.choices import choices_of
+from planner.engine.vm_moves.groups import matches_any, merge_applications
 from planner.models import Plan as PlanRow
-from planner.vm_moves.choices import choices_of
-from planner.vm_moves.groups import matches_any, merge_applications
 from planner.web.list_preview import ListPreview
 
 

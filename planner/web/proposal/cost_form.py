@@ -13,7 +13,7 @@ from planner.engine.core.money import currency_in, read_cents
 from planner.engine.core.quantities import RENEWAL_MONTHS
 from planner.engine.offers.schema import ComparedPrice, Comparison
 from planner.engine.sizing.prices import MIN_ORDER_PAGE, Price
-from planner.vm_moves.choices import choices_of
+from planner.engine.vm_moves.choices import choices_of
 from planner.vmware.costs import (
     ITEMS,
     LINES,

@@ -17,19 +17,19 @@ from planner.engine.importers.vms.not_checked import not_checked
 from planner.engine.sizing.measured_use import idle, too_large
 from planner.engine.sizing.totals import vms_of_totals
 from planner.engine.sizing.vms import POWERED_OFF
-from planner.services.import_vms import add_physical_servers, count_vms
-from planner.services.move_overview import is_from_vmware
-from planner.services.moves import StoredMove, change_settings, stored_move
-from planner.services.plans.revisions import plan_as_of
-from planner.vm_moves.appliances import retired_appliances
-from planner.vm_moves.obstacles import (
+from planner.engine.vm_moves.appliances import retired_appliances
+from planner.engine.vm_moves.obstacles import (
     OBSTACLES,
     FoundObstacle,
     ObstacleLevel,
     obstacles_of,
     summarize_obstacles,
 )
-from planner.vm_moves.rows import used_gib
+from planner.engine.vm_moves.rows import used_gib
+from planner.services.import_vms import add_physical_servers, count_vms
+from planner.services.move_overview import is_from_vmware
+from planner.services.moves import StoredMove, change_settings, stored_move
+from planner.services.plans.revisions import plan_as_of
 from planner.vmware.existing_vms import without_totals
 from planner.vmware.move_overview import MoveOverview
 from planner.vmware.move_settings import MoveSettings

@@ -6,9 +6,7 @@ from django.contrib import messages
 
 from planner.change_plan.new_cluster.fixed_waves import planned_waves
 from planner.engine.analysis.placement.model import instance_names
-from planner.services.plans.revisions import plan_as_of
-from planner.services.plans.wave_records import started_waves
-from planner.vm_moves.appliances import (
+from planner.engine.vm_moves.appliances import (
     conversion_warning,
     converted_appliances,
     retired_appliances,
@@ -17,6 +15,8 @@ from planner.vm_moves.appliances import (
     with_migrated,
     with_retired,
 )
+from planner.services.plans.revisions import plan_as_of
+from planner.services.plans.wave_records import started_waves
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest

@@ -20,7 +20,7 @@ from planner.engine.core.ownership import added_memory_gib
 from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.schema import MigrationChoices, OldHost, Processor
 from planner.engine.schema.migration import BootDevice
-from planner.vm_moves.choices import chosen_method, source_platform
+from planner.engine.vm_moves.choices import chosen_method, source_platform
 from planner.web.wizard.fields import AmountField, Choice, Option, TextField, select, strict_reader
 from planner.web.wizard.row_table import Column, RowTable, Values
 from planner.web.wizard.server_cells import (

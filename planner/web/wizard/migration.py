@@ -9,8 +9,8 @@ from planner.change_plan.task import last_day_of
 from planner.documents.chapters.resilience import in_words
 from planner.engine.core.formatting import date, pluralize
 from planner.engine.core.plan import Plan
-from planner.vm_moves.choices import chosen_method, source_platform
-from planner.vm_moves.methods import METHODS
+from planner.engine.vm_moves.choices import chosen_method, source_platform
+from planner.engine.vm_moves.methods import METHODS
 
 
 def migration_headline(change: ChangePlan) -> str:

@@ -7,7 +7,7 @@ from itertools import groupby
 from planner.change_plan import ChangePlan, ProjectDates, Task
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
-from planner.vm_moves.choices import subscription_end
+from planner.engine.vm_moves.choices import subscription_end
 
 MAX_LISTED_WAVES = 15
 WAVES_PER_PAGE = 8

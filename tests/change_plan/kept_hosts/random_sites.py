@@ -8,7 +8,7 @@ from planner.change_plan import ProjectDates, change_plan
 from planner.change_plan.new_cluster.wave_editing import with_earliest_date, with_vms_moved
 from planner.engine.core.paths import with_value
 from planner.engine.schema import Application, VmSource
-from planner.vm_moves.appliances import with_retired
+from planner.engine.vm_moves.appliances import with_retired
 from tests.change_plan.kept_hosts.site_facts import VCENTER
 from tests.change_plan.migrations import with_window, with_work
 from tests.support.clusters import seeded

@@ -9,7 +9,7 @@ from planner.documents.build_steps.command_line import argument
 from planner.documents.build_steps.storage_data import min_path_count
 from planner.documents.chapters.iscsi_sessions import expected_paths, initiator_tables
 from planner.engine.schema import Vm, Volume
-from planner.vm_moves.methods import METHODS, method_for
+from planner.engine.vm_moves.methods import METHODS, method_for
 from tests.documents.build_steps.plans import by_key, read
 from tests.documents.corpus import for_every_plan, plan_named, texts_of
 

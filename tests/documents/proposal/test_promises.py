@@ -18,7 +18,7 @@ from planner.engine.offers.move_costs import YEARLY, move_costs
 from planner.engine.offers.schedule import with_default_weeks
 from planner.engine.offers.schema import Migration, MoveWave, Offer, Price, Situation
 from planner.engine.schema import Quorum, Witness
-from planner.vm_moves.methods import METHODS
+from planner.engine.vm_moves.methods import METHODS
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.conftest import example
 from tests.documents.corpus import FIRST, NAMES, plan_named, texts_of

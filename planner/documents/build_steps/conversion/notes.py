@@ -27,7 +27,7 @@ from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.vm_origins import has_only_physical, migrated_rows, rows_of
 from planner.engine.rules.checks.vms.vms import is_too_old_for_generation_2
 from planner.engine.schema import Vm
-from planner.vm_moves.choices import has_foreign_disks, wanted_methods
+from planner.engine.vm_moves.choices import has_foreign_disks, wanted_methods
 
 SOURCE_VLAN = (
     "If the original uses a different VLAN, keep that VLAN and make sure that the physical "

@@ -26,8 +26,8 @@ from planner.engine.core.formatting import and_list, join_names
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.vm_origins import has_only_physical, rows_of, source_vm
 from planner.engine.schema.migration import Method
-from planner.vm_moves.choices import source_platform, wanted_methods
-from planner.vm_moves.methods import METHODS, converts_disks
+from planner.engine.vm_moves.choices import source_platform, wanted_methods
+from planner.engine.vm_moves.methods import METHODS, converts_disks
 
 SOURCE = "the existing platform"
 GUEST = "each guest OS"

@@ -17,7 +17,7 @@ from planner.documents.content.steps import Caution, Instruction
 from planner.engine.core.plan import Plan
 from planner.engine.core.vm_origins import has_only_physical, migrated_rows, rows_of
 from planner.engine.schema.migration import Method
-from planner.vm_moves.choices import has_foreign_disks, wanted_methods
+from planner.engine.vm_moves.choices import has_foreign_disks, wanted_methods
 
 TOOL = "the migration tool"
 KEEP_SOURCE = Caution("Keep the originals powered off after the transfer, and do not delete them.")

@@ -25,7 +25,7 @@ from planner.documents.content.steps import Caution, Instruction
 from planner.engine.core.kept_hosts import keeps_name, needs_boot_drives
 from planner.engine.core.plan import Plan
 from planner.engine.schema import OldHost
-from planner.vm_moves.choices import source_platform
+from planner.engine.vm_moves.choices import source_platform
 
 RELABEL = "prepare-server"
 

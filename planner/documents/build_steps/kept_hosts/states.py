@@ -9,7 +9,7 @@ from planner.documents.build_steps.model import Step
 from planner.engine.core.kept_hosts import existing_hosts
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
-from planner.vm_moves.choices import choices_of
+from planner.engine.vm_moves.choices import choices_of
 
 
 def first_cluster(change: ChangePlan) -> Plan:

@@ -16,7 +16,7 @@ from planner.documents.content.steps import Caution
 from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan, at_least
-from planner.vm_moves.choices import choices_of
+from planner.engine.vm_moves.choices import choices_of
 
 OLD_HOSTS = "$old = <names of the existing hosts>"
 # An inventory may list a host by its address, which is not the name of its computer account.

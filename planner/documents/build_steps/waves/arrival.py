@@ -10,7 +10,7 @@ from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.route import CHOOSE_NODE, Route
 from planner.documents.build_steps.waves.transfer import ONE_COPY, VM_FOLDER
 from planner.engine.core.plan import at_least
-from planner.vm_moves.choices import choices_of
+from planner.engine.vm_moves.choices import choices_of
 
 ADD_ROLES = "cluster-migrated-vms"
 FIND_VM = f"$vm = {ALL_VMS} | Where-Object {{ $_.Name -eq $record.Name }}"

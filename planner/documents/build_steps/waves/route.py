@@ -14,7 +14,7 @@ from planner.documents.build_steps.waves.scripts import Script, ScriptCall
 from planner.documents.content.steps import Instruction
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
-from planner.vm_moves.choices import choices_of
+from planner.engine.vm_moves.choices import choices_of
 
 EXISTING_HOSTS = "each existing host"
 SOURCE_HOSTS = "each source host"

@@ -7,7 +7,7 @@ from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.core.formatting import date
 from planner.engine.offers.published import OfferedWork
-from planner.vm_moves.choices import source_platform
+from planner.engine.vm_moves.choices import source_platform
 
 
 def moved_warnings(proposal: Proposal, key: str, ordered: OfferedWork) -> Iterator[str]:

@@ -8,7 +8,7 @@ from planner.documents.proposal.migration_issues import migration_issues
 from planner.engine.core.name_ranges import abbreviate_names
 from planner.engine.core.plan import Plan
 from planner.engine.offers.published import OfferedIssue
-from planner.vm_moves.obstacles import BLOCKED
+from planner.engine.vm_moves.obstacles import BLOCKED
 
 MAX_NAMES = 4
 TITLE = "Remediation before the migration"

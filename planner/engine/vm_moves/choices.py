@@ -12,7 +12,7 @@ from planner.engine.core.vm_origins import migrated_rows, rows_of
 from planner.engine.importers.vms.scenario import HYPER_V_TOOL
 from planner.engine.schema import MigrationChoices
 from planner.engine.schema.migration import Method
-from planner.vm_moves.methods import MoveMethod, method_for
+from planner.engine.vm_moves.methods import MoveMethod, method_for
 
 Platform = Literal["vmware", "hyper_v", "other"]
 USUAL_ROLLBACK_DAYS = 14

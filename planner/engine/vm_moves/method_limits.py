@@ -6,8 +6,8 @@ from planner.engine.core.appliance_names import BACKUP
 from planner.engine.core.guest_os import WINDOWS_10, WINDOWS_2012_R2, parse_guest_os
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.schema.migration import Method
-from planner.vm_moves.choices import Platform
-from planner.vm_moves.methods import METHODS
+from planner.engine.vm_moves.choices import Platform
+from planner.engine.vm_moves.methods import METHODS
 
 BSD = re.compile(r"bsd|pfsense|opnsense|freenas|truenas core", re.IGNORECASE)
 OTHER_SYSTEMS = re.compile(r"solaris|netware|mac ?os|os/2|\bsco\b|\bdos\b", re.IGNORECASE)

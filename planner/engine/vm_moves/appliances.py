@@ -22,7 +22,7 @@ from planner.engine.core.plan import Plan, with_migration
 from planner.engine.core.renaming import without_broken_references
 from planner.engine.core.vms import vm_by_name
 from planner.engine.schema import RetiredVm, Vm, VmDisk, VmNic
-from planner.vm_moves.choices import choices_of, source_platform
+from planner.engine.vm_moves.choices import choices_of, source_platform
 
 
 def _first_name(vm: Vm) -> str:
