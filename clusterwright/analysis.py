@@ -28,8 +28,8 @@ from planner.engine.rules.stages import Stage
 from planner.engine.rules.team_policy import NO_POLICY
 
 if TYPE_CHECKING:
-    from planner.change_plan.overview import ChangeOverview
     from planner.documents.proposal.plan_price import PlanPrice
+    from planner.engine.change_plan.overview import ChangeOverview
     from planner.recommendation import Recommendation
 
 Policy = TeamPolicy | Mapping[str, Any] | FilePath
@@ -96,8 +96,8 @@ def changes(
     No task is scheduled before ``date`` (default: today), unless the plan's earliest date is.
     """
     # These load the designer, the prices and the analysis.
-    from planner.change_plan.overview import change_overview
     from planner.designer.change_request import read_request
+    from planner.engine.change_plan.overview import change_overview
     from planner.recommendation.requested_change import plan_request
 
     plan = require_plan(plan)

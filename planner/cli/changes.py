@@ -22,7 +22,7 @@ NO_BASELINE = (
 def run_changes(options: argparse.Namespace) -> int:
     """List the tasks and purchases of a change to a running cluster, or of a migration."""
     # Imported here, so that the other commands start without it.
-    from planner.change_plan.overview import has_starting_point
+    from planner.engine.change_plan.overview import has_starting_point
 
     plan = read_plan(options.file)
     request = {

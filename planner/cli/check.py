@@ -100,7 +100,7 @@ def _refusal(plan: Plan, verdict: str) -> Iterator[str]:
     if not plan.moves_from_hosts:
         return
     # Other plans need not wait for the task planner to load.
-    from planner.change_plan.build_obstacle import VALID_BUT_REFUSED, build_obstacle
+    from planner.engine.change_plan.build_obstacle import VALID_BUT_REFUSED, build_obstacle
 
     if obstacle := build_obstacle(plan):
         is_valid = verdict == "supported"

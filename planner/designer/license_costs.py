@@ -2,8 +2,8 @@
 
 from fractions import Fraction
 
-from planner.change_plan.kept_hosts.interim_licenses import interim_cores
 from planner.engine.analysis.capacity.owned_licenses import cores_to_buy, in_edition
+from planner.engine.change_plan.kept_hosts.interim_licenses import interim_cores
 from planner.engine.core.plan import Plan
 from planner.engine.schema.fields import Edition
 from planner.engine.sizing.licenses import CORES_PRICED, exact

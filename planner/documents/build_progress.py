@@ -11,7 +11,6 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import NamedTuple
 
-from planner.change_plan.new_cluster.fixed_waves import wave_in_key
 from planner.documents.acceptance.numbered import LETTER, numbered_tests
 from planner.documents.acceptance.rounds import Round, rounds_of
 from planner.documents.build_steps import BUILD_LETTER, BuildStage, Step
@@ -29,6 +28,7 @@ from planner.documents.build_steps.replica_steps import PREPARE_STEP
 from planner.documents.change_steps.storage_migration import BATCH_STEP, MOVE_STEP
 from planner.documents.content.document_info import Attempt
 from planner.documents.work import work_stages
+from planner.engine.change_plan.new_cluster.fixed_waves import wave_in_key
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan

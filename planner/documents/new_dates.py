@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from planner.change_plan.timetable import date_range
 from planner.documents.client_answer import NO_SPACES
 from planner.documents.content.blocks import (
     Block,
@@ -18,6 +17,7 @@ from planner.documents.content.blocks import (
 from planner.documents.content.document import ACCENT, Document, change_texts, clean_texts
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.proposal.english.date_style import month_first
+from planner.engine.change_plan.timetable import date_range
 from planner.engine.core.branding import readable_colour
 from planner.engine.core.formatting import date
 from planner.engine.offers.published import OfferedWork

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterable
 
-from planner.change_plan import Task as PlannedTask, change_plan
-from planner.change_plan.kept_hosts.work import ReuseHost
-from planner.change_plan.new_cluster.fixed_waves import wave_in_key, waves_in_keys
-from planner.change_plan.new_cluster.successors import vm_successors
-from planner.change_plan.work import RetireCluster, RetireHosts
 from planner.documents.build_progress import Task
 from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.change_plan import Task as PlannedTask, change_plan
+from planner.engine.change_plan.kept_hosts.work import ReuseHost
+from planner.engine.change_plan.new_cluster.fixed_waves import wave_in_key, waves_in_keys
+from planner.engine.change_plan.new_cluster.successors import vm_successors
+from planner.engine.change_plan.work import RetireCluster, RetireHosts
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
 

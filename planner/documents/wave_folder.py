@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan import change_plan
 from planner.documents.build_steps.kept_hosts.states import (
     first_cluster,
     remaining_hosts,
@@ -19,6 +18,7 @@ from planner.documents.change_steps import way_back_steps
 from planner.documents.change_steps.new_cluster import wave_route
 from planner.documents.change_steps.procedures import transition
 from planner.documents.work import work_stages
+from planner.engine.change_plan import change_plan
 from planner.engine.core.plan import Plan
 
 README = """\

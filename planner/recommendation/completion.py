@@ -5,7 +5,6 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.change_plan.upgrade_methods import preferred_method
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.design import as_entered
 from planner.engine.analysis.network_layout.proposed_addresses import (
@@ -13,6 +12,7 @@ from planner.engine.analysis.network_layout.proposed_addresses import (
     without_new_conflicts,
 )
 from planner.engine.analysis.new_cluster import is_new_cluster, replaces_all_servers
+from planner.engine.change_plan.upgrade_methods import preferred_method
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import DEVICE_LISTS, retired_devices
 from planner.engine.core.paths import Names, PartIndex, Position, names_at, part_at

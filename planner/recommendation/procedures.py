@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.change_plan import Task, change_plan
-from planner.change_plan.differences import Difference, differences
-from planner.change_plan.lun_replacement import lun_shortfall, replacement_lun
-from planner.change_plan.routines import Routine
-from planner.change_plan.starting_point import starting_point
-from planner.change_plan.vm_files import FIXED_AT_CREATION
-from planner.change_plan.work import Manual
+from planner.engine.change_plan import Task, change_plan
+from planner.engine.change_plan.differences import Difference, differences
+from planner.engine.change_plan.lun_replacement import lun_shortfall, replacement_lun
+from planner.engine.change_plan.routines import Routine
+from planner.engine.change_plan.starting_point import starting_point
+from planner.engine.change_plan.vm_files import FIXED_AT_CREATION
+from planner.engine.change_plan.work import Manual
 from planner.engine.core.plan import Plan
 from planner.recommendation.trial import Trial
 

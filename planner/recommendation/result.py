@@ -7,9 +7,9 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
-from planner.change_plan import change_plan
-from planner.change_plan.guesses import OpenGuess, open_guesses
-from planner.change_plan.guesses.headroom import with_headroom
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.guesses import OpenGuess, open_guesses
+from planner.engine.change_plan.guesses.headroom import with_headroom
 from planner.engine.core.faults import check_choice
 from planner.engine.core.health import describe_fault, remedy_for, serious_faults
 from planner.engine.core.pending_purchases import with_marks

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import islice, tee
 
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.engine.rules import Finding, Level
 from planner.recommendation.change import Option, Remedy, Step
 from planner.recommendation.completion import is_safe_to_save

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.change_plan.kept_hosts.turns import planned_turns
 from planner.engine.analysis.placement.tolerance import placement_tolerance
+from planner.engine.change_plan.kept_hosts.turns import planned_turns
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.ownership import added_memory_gib
 from planner.engine.core.plan import Plan

@@ -6,8 +6,8 @@ from django.db import transaction
 from django.db.models import Q
 from django.utils import timezone
 
-from planner.change_plan import ChangePlan, change_plan
 from planner.documents.build_progress import Task, all_tasks, step_progress
+from planner.engine.change_plan import ChangePlan, change_plan
 from planner.engine.core import formatting
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

@@ -7,8 +7,8 @@ from typing import Any
 
 from django import template
 
-from planner.change_plan import Task
-from planner.change_plan.kept_hosts.drawing import sides_drawing
+from planner.engine.change_plan import Task
+from planner.engine.change_plan.kept_hosts.drawing import sides_drawing
 from planner.engine.core.plan import Plan
 from planner.engine.diagrams.cluster import Drawing, DrawingOptions, draw_cluster, page_svg
 from planner.engine.diagrams.cluster.old_hosts import draw_old_hosts

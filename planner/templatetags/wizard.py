@@ -3,8 +3,8 @@
 from django import template
 from django.urls import reverse
 
-from planner.change_plan import Task
-from planner.change_plan.kept_hosts.work import EnableCompatibility
+from planner.engine.change_plan import Task
+from planner.engine.change_plan.kept_hosts.work import EnableCompatibility
 from planner.engine.core.formatting import and_list, hours, join_names
 from planner.engine.core.plan import Plan
 from planner.engine.core.public_holidays import region_name

@@ -4,9 +4,9 @@ import datetime
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.change_plan.new_cluster.wave_timing import copy_minutes
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.change_plan.new_cluster.wave_timing import copy_minutes
 from planner.engine.core.formatting import date, hours
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

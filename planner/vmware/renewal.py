@@ -5,7 +5,7 @@ import math
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.change_plan import ChangePlan
+from planner.engine.change_plan import ChangePlan
 from planner.vmware.costs import CostFacts
 
 DAYS_PER_MONTH = 365.25 / 12

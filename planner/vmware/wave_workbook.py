@@ -3,11 +3,11 @@
 import datetime
 from collections.abc import Iterator, Mapping
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.change_plan.new_cluster.wave_members import WaveMember
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.unnamed_vms import describe_vms, unnamed_vms
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.change_plan.new_cluster.wave_members import WaveMember
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import hours
 from planner.engine.core.plan import Plan

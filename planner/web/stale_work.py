@@ -13,7 +13,7 @@ from django.contrib import messages
 from django.http import QueryDict
 from django.utils.choices import flatten_choices
 
-from planner.change_plan.new_cluster.fixed_waves import is_regrouped
+from planner.engine.change_plan.new_cluster.fixed_waves import is_regrouped
 from planner.engine.core.plan import Plan
 from planner.services.plans.conflict_sources import only_author, saves_of_section
 from planner.services.plans.revisions import plan_as_of

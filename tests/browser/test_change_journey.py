@@ -6,7 +6,7 @@ import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.models import Plan as PlanRow
 from planner.services.plans.today import create_project
 from tests.browser.conftest import barriers, in_both_modes, sign_in

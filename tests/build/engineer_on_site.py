@@ -3,12 +3,12 @@
 import re
 from dataclasses import replace
 
-from planner.change_plan import change_plan
 from planner.documents.build_steps.command_line import wrapped
 from planner.documents.change_chapters.folding.procedures import fold_tasks
 from planner.documents.change_chapters.folding.values_file import PATH
 from planner.documents.change_steps import task_steps, way_back_steps
 from planner.documents.content.steps import Checklist, Commands, prose
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import without_baseline
 from tests.build.hardware import server
 from tests.build.server_room import Site, cables_of

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from tests.build.engineer_on_site import CommandError, EngineerOnSite
 from tests.build.test_printed_change import FEW_VMS
 from tests.change_plan.test_upgrade_methods import upgrade

@@ -3,14 +3,14 @@
 from collections import Counter
 from itertools import pairwise, permutations
 
-from planner.change_plan import change_plan
-from planner.change_plan.approaches import best_course
-from planner.change_plan.operations import work_left
-from planner.change_plan.ordering import best_order, shutdowns
-from planner.change_plan.starting_point import starting_point
 from planner.engine.analysis.connections.cabled_ports import cabled_ports
 from planner.engine.analysis.connections.switch_links import switch_links
 from planner.engine.analysis.connections.switch_networks import link_networks
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.approaches import best_course
+from planner.engine.change_plan.operations import work_left
+from planner.engine.change_plan.ordering import best_order, shutdowns
+from planner.engine.change_plan.starting_point import starting_point
 from planner.engine.core.baseline import without_baseline
 from planner.engine.core.plan import VERSIONS, at_least
 from planner.engine.core.references import reference_faults

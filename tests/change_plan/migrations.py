@@ -4,7 +4,7 @@ from dataclasses import replace
 from functools import cache
 
 import clusterwright
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.engine.schema import MaintenanceWindow, MigrationChoices, Vm, VmDisk, VmSource
 
 XEON = "Xeon Gold 6430"

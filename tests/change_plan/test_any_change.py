@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.change_plan import change_plan
 from planner.engine.analysis.connections.storage_paths import array_cables
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.recommendation import recommend
 from tests.change_plan.invariants import assert_optimal, assert_sound, hardware

@@ -3,13 +3,18 @@
 from contextlib import suppress
 from dataclasses import replace
 
-from planner.change_plan import change_plan
-from planner.change_plan.editing import ForbiddenMoveError, move_task, with_edit, with_own_task
-from planner.change_plan.unused_edits import stray_edits, stray_tasks
 from planner.designer.questions.question import AnswersError
 from planner.documents.work import work_stages
 from planner.engine import plan_json
 from planner.engine.analysis.spare_lun import ONLY_SPARE_LUN
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.editing import (
+    ForbiddenMoveError,
+    move_task,
+    with_edit,
+    with_own_task,
+)
+from planner.engine.change_plan.unused_edits import stray_edits, stray_tasks
 from planner.engine.core.baseline import without_baseline, without_own_work
 from planner.engine.core.device_ids import with_keys_updated
 from planner.engine.core.maintenance_window import WEEKDAYS

@@ -4,8 +4,8 @@ from dataclasses import fields, is_dataclass, replace
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.designer.planned_changes import replace_array, replace_servers
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
 from tests.change_plan.random_changes import random_change

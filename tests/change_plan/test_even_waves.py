@@ -6,12 +6,12 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
-from planner.change_plan.new_cluster.copying import FAST_GB_PER_HOUR, SLOW_GB_PER_HOUR
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.move_defaults import with_usual_validation
 from planner.designer.shared_workload import follow_workload
 from planner.engine.analysis.spare_lun import unused_lun
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.new_cluster.copying import FAST_GB_PER_HOUR, SLOW_GB_PER_HOUR
 from planner.engine.core.paths import with_value
 from planner.engine.schema import FixedWave, MaintenanceWindow, MigrationChoices, OwnWork
 from tests.change_plan.migrations import wave_with, waves, with_work

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
-from planner.change_plan.guesses import open_guesses
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.paths import map_parts
 from planner.engine.offers.clusters import plan_of_clusters
 from planner.engine.schema import OldHost, Processor, VmDisk

@@ -6,8 +6,6 @@ from functools import cache
 import pytest
 
 from clusterwright import quick_start
-from planner.change_plan import change_plan, guesses
-from planner.change_plan.guesses import FACT_BY_KEY, FACTS, open_guesses
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.planned_changes import (
     ChangeError,
@@ -16,6 +14,8 @@ from planner.designer.planned_changes import (
     replace_servers,
     upgrade_windows,
 )
+from planner.engine.change_plan import change_plan, guesses
+from planner.engine.change_plan.guesses import FACT_BY_KEY, FACTS, open_guesses
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import check_pattern, with_value
 from planner.engine.core.plan import Plan

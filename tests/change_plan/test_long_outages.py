@@ -5,8 +5,8 @@ from datetime import date
 
 import pytest
 
-from planner.change_plan import dated_tasks
 from planner.documents.proposal.english.offered_work import offered_work
+from planner.engine.change_plan import dated_tasks
 from planner.engine.core.project_dates import FinishedTask
 from planner.engine.schema import MaintenanceWindow, TaskEdit
 from tests.change_plan.own_work import with_work

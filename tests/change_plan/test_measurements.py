@@ -1,6 +1,6 @@
 """Tests for the free space and the used slots after a completed change."""
 
-from planner.change_plan.measurements import with_measurements_after
+from planner.engine.change_plan.measurements import with_measurements_after
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, with_value
 from tests.recommendation.designs import client_cluster

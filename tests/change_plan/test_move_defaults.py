@@ -7,11 +7,11 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.change_plan import ProjectDates, change_plan, dated_tasks
-from planner.change_plan.kept_hosts.work import ReuseHost
-from planner.change_plan.work import SetTemporaryWitness
 from planner.documents.build_steps import steps
 from planner.documents.proposal.build_days import build_days
+from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
+from planner.engine.change_plan.kept_hosts.work import ReuseHost
+from planner.engine.change_plan.work import SetTemporaryWitness
 from planner.engine.core.paths import with_value
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.schema import Phase

@@ -6,16 +6,16 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
-from planner.change_plan.editing import ForbiddenMoveError, move_task
-from planner.change_plan.new_cluster.states import clusters_after
-from planner.change_plan.new_cluster.volumes import ReusedVolumes
-from planner.change_plan.new_cluster.waves import migration_waves
-from planner.change_plan.states import edited
-from planner.change_plan.waits import planned_trials
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
+from planner.engine.change_plan.new_cluster.states import clusters_after
+from planner.engine.change_plan.new_cluster.volumes import ReusedVolumes
+from planner.engine.change_plan.new_cluster.waves import migration_waves
+from planner.engine.change_plan.states import edited
+from planner.engine.change_plan.waits import planned_trials
 from planner.engine.core.paths import with_value
 from planner.engine.core.vms import total_load
 from planner.engine.offers.bill_of_materials import bill_of_materials

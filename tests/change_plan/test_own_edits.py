@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
-from planner.change_plan.editing import ForbiddenMoveError, move_task
-from planner.change_plan.keys import TaskKeys
-from planner.change_plan.optional_tests import SWITCH_TEST
-from planner.change_plan.overview import change_overview
 from planner.designer.planned_changes import add_node, replace_servers
 from planner.documents.change_steps import task_steps
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
+from planner.engine.change_plan.keys import TaskKeys
+from planner.engine.change_plan.optional_tests import SWITCH_TEST
+from planner.engine.change_plan.overview import change_overview
 from planner.engine.core.baseline import with_renames_recorded
 from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.paths import with_value

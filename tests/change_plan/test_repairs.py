@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
-from planner.change_plan.editing import ForbiddenMoveError, move_task
 from planner.designer.planned_changes import replace_servers
 from planner.documents.build_progress import Task, step_progress
 from planner.documents.change_steps import task_steps
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
 from planner.engine.core.baseline import start_change
 from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.health import KINDS

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import with_baseline
 from planner.engine.core.paths import map_parts, with_value
 from tests.change_plan.invariants import assert_sound

@@ -1,6 +1,6 @@
 """A task names the risks that it adds, and prepares for the drains that it needs."""
 
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from tests.change_plan.test_tasks import more_memory, sound, today_with, work_of
 

@@ -7,9 +7,9 @@ from datetime import date
 import pytest
 
 import clusterwright
-from planner.change_plan import dated_tasks
 from planner.cli import main
 from planner.engine import plan_json
+from planner.engine.change_plan import dated_tasks
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_dates import SATURDAYS, memory_upgrade
 

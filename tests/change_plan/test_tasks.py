@@ -4,9 +4,6 @@ from pathlib import Path
 
 import pytest
 
-from planner.change_plan import change_plan
-from planner.change_plan.durations import MINUTES
-from planner.change_plan.guesses import open_guesses
 from planner.designer.planned_changes import (
     ChangeError,
     add_node,
@@ -17,6 +14,9 @@ from planner.designer.planned_changes import (
 )
 from planner.engine.analysis.connections.storage_paths import array_cables, paths_to
 from planner.engine.analysis.spare_lun import unused_lun
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.durations import MINUTES
+from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.paths import with_value
 from planner.recommendation import recommend

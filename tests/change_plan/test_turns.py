@@ -7,13 +7,13 @@ from functools import cache
 import pytest
 
 from planner import cli
-from planner.change_plan import ProjectDates, change_plan, dated_tasks
-from planner.change_plan.deadlines import missed_deadlines
-from planner.change_plan.editing import ForbiddenMoveError, move_task
-from planner.change_plan.new_cluster.wave_editing import WaveEditError, with_vms_moved
-from planner.change_plan.overview import change_overview
 from planner.engine import plan_json
 from planner.engine.analysis.placement.model import PARTS_OF_A_GIB, node_rooms
+from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
+from planner.engine.change_plan.deadlines import missed_deadlines
+from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
+from planner.engine.change_plan.new_cluster.wave_editing import WaveEditError, with_vms_moved
+from planner.engine.change_plan.overview import change_overview
 from planner.engine.core.formatting import gib
 from planner.engine.schema import OwnTask, OwnWork, TaskEdit, Vm, VmDisk, VmSource
 from tests.support.kept_hosts import (

@@ -6,8 +6,8 @@ from datetime import date
 import pytest
 
 import clusterwright
-from planner.change_plan import ProjectDates, change_plan, dated_tasks
-from planner.change_plan.outline import recorded_names
+from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
+from planner.engine.change_plan.outline import recorded_names
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.offers.published import PublishedTexts

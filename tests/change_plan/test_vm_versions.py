@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from planner.as_built import compare_with_cluster
-from planner.change_plan import change_plan
-from planner.change_plan.states import edited
 from planner.designer.planned_changes import add_node
 from planner.documents.change_steps.procedures import procedure
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.states import edited
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
 from planner.engine.importers.cluster_report import new_plan

@@ -8,8 +8,8 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.change_plan.new_cluster.fixed_waves import waves_in_keys, with_waves_kept
-from planner.change_plan.new_cluster.wave_editing import (
+from planner.engine.change_plan.new_cluster.fixed_waves import waves_in_keys, with_waves_kept
+from planner.engine.change_plan.new_cluster.wave_editing import (
     WaveEditError,
     with_earliest_date,
     with_vms_moved,

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.designer.assumptions import with_entered
+from planner.engine.change_plan import change_plan
 from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.paths import with_value
 from planner.recommendation import recommend

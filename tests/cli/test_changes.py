@@ -8,8 +8,8 @@ import pytest
 
 import clusterwright
 from planner import cli
-from planner.change_plan.new_cluster.wave_editing import with_earliest_date
 from planner.engine import plan_json
+from planner.engine.change_plan.new_cluster.wave_editing import with_earliest_date
 from tests.change_plan.migrations import migration, vm
 from tests.support.running import running_cluster
 

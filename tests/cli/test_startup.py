@@ -37,7 +37,7 @@ def test_check_imports_only_the_rules():
     assert not modules & {
         "django",
         "planner.designer",
-        "planner.change_plan",
+        "planner.engine.change_plan",
         "planner.engine.offers",
     }
 

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from planner.change_plan import ProjectDates, dated_tasks
 from planner.engine import plan_json
+from planner.engine.change_plan import ProjectDates, dated_tasks
 
 DATA = Path(__file__).resolve().parent.parent / "data/release-1.5.0/recorded.json.gz"
 RECORDED = json.loads(gzip.decompress(DATA.read_bytes()))

@@ -6,9 +6,9 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
 from planner.designer.planned_changes import add_node, replace_array, replace_servers
 from planner.engine import plan_json
+from planner.engine.change_plan import change_plan
 from planner.engine.core.assumptions import confirm_edited, follow_assumed
 from planner.engine.core.baseline import existing_device, start_change, with_renames_recorded
 from planner.engine.core.corrections import apply_corrections

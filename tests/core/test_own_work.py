@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan.differences import differences
 from planner.engine import plan_json
+from planner.engine.change_plan.differences import differences
 from planner.engine.comparison.summary import changes_summary
 from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.merge import merge

@@ -3,7 +3,7 @@
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 
 ANSWERS = {
     "scenario": "hyper_v_migration",

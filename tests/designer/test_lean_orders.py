@@ -6,13 +6,13 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.design import design
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.cover import cover
 from planner.engine.analysis.capacity.storage_need import needed_array_gib
+from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.rules import check
 from tests.documents.corpus import INFO, texts_of

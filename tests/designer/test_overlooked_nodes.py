@@ -4,11 +4,11 @@ from functools import cache
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest, apply_request
 from planner.designer.corrected_changes import with_corrected_hardware
 from planner.engine.analysis.new_cluster import address_clashes, switch_port_clashes
+from planner.engine.change_plan import change_plan
 from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.device_ids import DevicePath, device_predecessors
 from planner.engine.offers.purchases import purchases

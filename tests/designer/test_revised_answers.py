@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.planned_changes import add_node, replace_array, replace_servers
 from planner.designer.port_traffic import missing_traffic
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import existing_device, retired_devices, start_change
 from planner.engine.core.paths import with_value
 from planner.engine.core.value_changes import changes

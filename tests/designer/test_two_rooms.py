@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.assumptions import with_entered
 from planner.designer.design import as_entered, design
@@ -13,6 +12,7 @@ from planner.designer.questions.rooms import UNNAMED
 from planner.designer.quick_start import quick_start
 from planner.engine.analysis.failures import simulate_failure
 from planner.engine.analysis.failures.components import Component
+from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.rules import check
 from planner.engine.rules.report import FAULTS

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.change_plan import change_plan
-from planner.change_plan.kept_hosts.drawing import sides_drawing
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.kept_hosts.drawing import sides_drawing
 from planner.engine.diagrams.cluster.model import Vm
 from planner.engine.diagrams.cluster.old_hosts import host_server
 from planner.engine.diagrams.cluster.options import DrawingOptions

@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
 from planner.designer.questions.backup import SuppliedBackup
 from planner.documents.build_steps.data_file import plan_data
 from planner.documents.deal import deal
@@ -13,6 +12,7 @@ from planner.documents.proposal.build_days import build_minutes
 from planner.documents.proposal.preparation import unpriced_purchase_remarks
 from planner.documents.work import work_stages
 from planner.engine.analysis.backup_storage import backup_tb
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.faults import InputError
 from planner.engine.core.vms import total_load

@@ -6,11 +6,11 @@ from functools import cache
 
 import pytest
 
-from planner.change_plan import change_plan
-from planner.change_plan.guesses import open_guesses
 from planner.designer.planned_changes import replace_array, replace_servers
 from planner.documents.open_questions import open_questions
 from planner.documents.proposal.english.measures import change_name
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value

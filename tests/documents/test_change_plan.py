@@ -9,8 +9,6 @@ import pytest
 from openpyxl import load_workbook
 from pypdf import PdfReader
 
-from planner.change_plan import change_plan
-from planner.change_plan.guesses import open_guesses
 from planner.designer.planned_changes import add_node, upgrade_windows
 from planner.documents.build_plan import annex
 from planner.documents.build_progress import build_state, step_progress
@@ -26,6 +24,8 @@ from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.registers import register_workbook
 from planner.documents.word.writer import write_word
 from planner.documents.work import work_stages
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
 from planner.engine.diagrams.cluster.labels import SPEC

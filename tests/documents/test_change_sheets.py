@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.designer.planned_changes import add_node, replace_servers, replace_switches
 from planner.documents.change_chapters.approval_page import change_title
 from planner.documents.change_chapters.team_sheets import team_sheets
 from planner.documents.content.blocks import Table
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.schema import OwnTask, OwnWork
 from planner.recommendation import recommend

@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 
-from planner.change_plan.guesses import open_guesses
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.planned_changes import add_node, replace_array
 from planner.designer.questions.volumes import VolumeRow
@@ -11,6 +10,7 @@ from planner.documents.change_chapters import team_values
 from planner.documents.change_steps.blanks import with_guesses
 from planner.documents.chapters.summary_failures import failures_by_kind
 from planner.engine.analysis.capacity.array_space import array_spaces
+from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, with_value

@@ -6,9 +6,6 @@ from functools import cache
 
 import pytest
 
-from planner.change_plan import change_plan, dated_tasks
-from planner.change_plan.build_obstacle import build_obstacle
-from planner.change_plan.kept_hosts.periods import joined_periods
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.conversion.procedure import ROLL_BACK
 from planner.documents.build_steps.kept_hosts.esxi import empty_esxi_host
@@ -24,6 +21,9 @@ from planner.documents.content.blocks import Figure
 from planner.documents.host_turns import host_turns
 from planner.documents.register_sheets import acceptance_tests, editable_registers
 from planner.documents.registers import register_workbook
+from planner.engine.change_plan import change_plan, dated_tasks
+from planner.engine.change_plan.build_obstacle import build_obstacle
+from planner.engine.change_plan.kept_hosts.periods import joined_periods
 from planner.engine.core.paths import with_value
 from planner.engine.core.project_dates import ProjectDates
 from planner.engine.importers.build_workbook.entered_values import read_entered_values

@@ -8,10 +8,10 @@ import openpyxl
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
-from planner.change_plan.deadlines import missed_deadlines
 from planner.documents.build_steps.conversion.tools import transfer
 from planner.documents.chapters.vms import vms as vm_chapter
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.deadlines import missed_deadlines
 from planner.engine.core.formatting import date, hours
 from planner.engine.core.paths import with_value
 from planner.engine.core.working_days import DAY

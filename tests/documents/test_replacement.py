@@ -5,7 +5,6 @@ import re
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
 from planner.documents.acceptance.test_cases import choose_failover_tests
 from planner.documents.build_steps.beside_cluster import built_plan
 from planner.documents.change_steps import task_steps
@@ -14,6 +13,7 @@ from planner.documents.printing import build_plan_document
 from planner.documents.proposal.change_days import suggested_phases
 from planner.documents.shared_hardware import new_ports
 from planner.engine import plan_json
+from planner.engine.change_plan import change_plan
 from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.paths import change_part, with_value
 from tests.documents.build_steps.printed_commands import executed_lines, exists, printed_cmdlets

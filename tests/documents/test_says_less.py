@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.documents.build_plan import annex, build_plan
 from planner.documents.content.blocks import Table
 from planner.documents.open_questions import open_questions
 from planner.engine.analysis.failures import failure_matrix
+from planner.engine.change_plan import change_plan
 from planner.engine.core.project_dates import Milestone
 from planner.engine.rules import check
 from planner.vmware.task_calendar import task_calendar

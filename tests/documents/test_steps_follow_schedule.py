@@ -8,7 +8,6 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
 from planner.cli import main
 from planner.documents.acceptance.rounds import acceptance_rounds
 from planner.documents.build_plan import DocumentInfo, build_plan
@@ -16,6 +15,7 @@ from planner.documents.change_chapters.folding.procedures import fold_tasks
 from planner.documents.content.blocks import Table
 from planner.documents.html import document_html
 from planner.documents.prerequisites import prerequisites
+from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.rules import check
 from planner.vmware.task_calendar import task_calendar

@@ -1,11 +1,11 @@
 """Tests that the instructions for extending a volume cannot be mistaken for shrinking it."""
 
-from planner.change_plan import change_plan
 from planner.documents.change_chapters.team_sheets import team_sheets
 from planner.documents.change_steps import task_steps
 from planner.documents.change_steps.volumes import NEVER_SHRINK
 from planner.documents.content.blocks import Text
 from planner.documents.content.steps import Checklist
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.formatting import gib
 from planner.engine.core.paths import change_part

@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan.guesses import open_guesses
 from planner.designer.design import design
 from planner.designer.kept_or_new import with_kept_devices
+from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.designer.answering import answers_of
 from planner.designer.questions.cards import Card
 from planner.designer.quick_start import quick_start
 from planner.documents.deal.uncounted import may_also_need
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.ownership import as_today
 from planner.engine.core.paths import map_parts, replace_at, with_value

@@ -7,7 +7,7 @@ from django.db import transaction
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.engine.core.formatting import date
 from planner.engine.core.paths import with_value
 from planner.engine.offers import offer_json

@@ -24,8 +24,6 @@ from django.http import HttpResponse
 from hypothesis import HealthCheck, example, given, settings, strategies as st
 from tree_sitter import Language, Parser
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.work import Prepare
 from planner.documents.build_steps.psd1 import Shown, is_unprintable, write
 from planner.documents.content.blocks import Bullets, Section
 from planner.documents.content.document import clean_texts
@@ -35,6 +33,8 @@ from planner.documents.pdf.typesetter import Typesetter
 from planner.documents.proposal.canvas import Canvas
 from planner.documents.word.writer import write_word
 from planner.engine import plan_json
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.work import Prepare
 from planner.engine.diagrams.svg import render_diagram
 from planner.engine.diagrams.text import clean_text
 from planner.engine.importers.table_export import ExportTable, write_table

@@ -5,10 +5,10 @@ from functools import cache
 import pytest
 
 from clusterwright import recommend
-from planner.change_plan import change_plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import REPLACEABLE, ChangeRequest
 from planner.designer.planned_changes import ChangeError
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.offers.purchases import purchases
 from planner.recommendation.completion import design_request

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
 from planner.engine.analysis.network_atc import uses_network_atc
+from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.rules import check
 from planner.recommendation import recommend

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.change_request import ChangeRequest
 from planner.engine.analysis.placement.live_migration import preferred_link
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.link_speeds import link_gbps
 from planner.engine.core.paths import change_part, with_value

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
-from planner.change_plan.work import Manual, Reconnect
 from planner.documents.change_steps import task_steps
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.work import Manual, Reconnect
 from planner.engine.core.assumptions import confirm
 from planner.engine.core.formatting import gib
 from planner.engine.core.paths import with_value

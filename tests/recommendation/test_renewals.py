@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.engine import plan_json
+from planner.engine.change_plan import change_plan
 from planner.engine.core.ownership import with_ownership
 from planner.engine.core.paths import with_value
 from planner.recommendation import recommend

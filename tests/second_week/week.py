@@ -7,7 +7,7 @@ from django.urls import reverse
 from django.utils import timezone
 from lxml import html
 
-from planner.change_plan import change_plan, dated_tasks
+from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.core.plan import Plan
 from planner.services.project_dates import project_dates
 from planner.web.wizard.steps import tasks_step

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 from django.utils import timezone
 
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from tests.second_week.clock import pass_days
 from tests.second_week.person import main_form
 from tests.second_week.week import Writing

@@ -6,7 +6,7 @@ from datetime import UTC, datetime, time, timedelta
 import pytest
 import time_machine
 
-from planner.change_plan import change_plan, dated_tasks
+from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.schema import MaintenanceWindow
 from planner.services.offers.released import told_offer
 from planner.services.plans.saving import create_plan

@@ -3,9 +3,9 @@
 import json
 from dataclasses import replace
 
-from planner.change_plan.editing import with_full_validation
 from planner.designer.answering import derive
 from planner.designer.questions.answer_file import read_answers
+from planner.engine.change_plan.editing import with_full_validation
 from planner.engine.core.paths import with_value
 
 HOST = {

@@ -6,7 +6,7 @@ from functools import cache
 from django.urls import reverse
 
 from clusterwright import quick_start
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.schema import MigrationChoices
 from planner.models.import_vms import ImportOrigin

@@ -7,7 +7,6 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.change_plan.new_cluster.waves import migration_waves
 from planner.designer.answering import answers_of, change_answers
 from planner.designer.quick_start import quick_start
 from planner.documents.build_steps import numbered
@@ -17,6 +16,7 @@ from planner.documents.proposal.failures import maintenance_outcomes
 from planner.documents.proposal.preparation import prepare
 from planner.engine.analysis.placement import failure_scenarios
 from planner.engine.analysis.placement.after_failure import place_after_failure
+from planner.engine.change_plan.new_cluster.waves import migration_waves
 from planner.engine.offers.offer_json import InvalidOfferError
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Price

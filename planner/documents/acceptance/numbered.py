@@ -4,7 +4,6 @@ from collections.abc import Iterable
 from dataclasses import replace
 from itertools import count
 
-from planner.change_plan.build_obstacle import build_obstacle
 from planner.documents.acceptance.cluster import CLUSTER, NETWORKS
 from planner.documents.acceptance.conditions import version_in_operation
 from planner.documents.acceptance.model import AcceptanceTest, FunctionalTest
@@ -13,6 +12,7 @@ from planner.documents.acceptance.storage import STORAGE
 from planner.documents.acceptance.test_cases import FAILURE_FACTS, choose_failover_tests
 from planner.documents.acceptance.vms import OPERATIONS, VMS
 from planner.documents.build_steps import steps
+from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.lifecycle import upgrade_obstacle
 from planner.engine.core.plan import Plan

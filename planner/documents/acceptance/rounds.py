@@ -8,13 +8,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.change_plan import change_plan
 from planner.documents.acceptance.model import AcceptanceTest
 from planner.documents.acceptance.numbered import FUNCTIONAL_TESTS, numbered_tests
 from planner.documents.acceptance.test_cases import choose_failover_tests
 from planner.documents.acceptance.vms import node_maintenance, updating_run
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.handover import ACCEPTANCE
+from planner.engine.change_plan import change_plan
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan

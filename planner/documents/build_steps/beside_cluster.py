@@ -2,12 +2,12 @@
 
 from dataclasses import replace
 
-from planner.change_plan import change_plan
-from planner.change_plan.new_cluster.inherited_guesses import inherited_guesses
-from planner.change_plan.shared_space import temporary_volume
-from planner.change_plan.work import BuildCluster
 from planner.documents.build_steps.guesses import NETWORK_LABELS, guess
 from planner.engine.analysis.connections.cabled_ports import cabled_ports
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.new_cluster.inherited_guesses import inherited_guesses
+from planner.engine.change_plan.shared_space import temporary_volume
+from planner.engine.change_plan.work import BuildCluster
 from planner.engine.core.baseline import renamed_baseline
 from planner.engine.core.caching import copy_cached, once_per_plan
 from planner.engine.core.derived_values import default_vm_path

@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.change_plan.work import RetireHosts
 from planner.documents.build_steps.model import ARRAY, Step, once
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.content.steps import Caution, Instruction
 from planner.documents.shared_hardware import is_shared
+from planner.engine.change_plan.work import RetireHosts
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.kept_hosts import existing_hosts
 from planner.engine.core.plan import Plan

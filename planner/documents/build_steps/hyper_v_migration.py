@@ -3,9 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.change_plan import change_plan
-from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.change_plan.vm_versions import can_import
 from planner.documents.build_steps.model import DESK, Step, once, run
 from planner.documents.build_steps.name_lists import awaits_nodes
 from planner.documents.build_steps.plan_terms import is_2008r2
@@ -15,6 +12,9 @@ from planner.documents.build_steps.waves.methods import uses_move_vm
 from planner.documents.build_steps.waves.route import Route, existing_hosts
 from planner.documents.build_steps.waves.standalone import route_from_hosts
 from planner.documents.content.steps import Instruction
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.change_plan.vm_versions import can_import
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.vm_moves.choices import wanted_methods
 

@@ -1,8 +1,8 @@
 """The step by which a task that the consultant has added is printed and ticked off."""
 
-from planner.change_plan.model import Task
 from planner.documents.build_steps.model import Step, once
 from planner.documents.content.steps import Caution
+from planner.engine.change_plan.model import Task
 from planner.engine.core.typed_lists import list_items
 
 

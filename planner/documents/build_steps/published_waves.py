@@ -4,11 +4,11 @@ import datetime
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.change_plan import change_plan
 from planner.documents.build_steps import numbered, unnumbered_stages
 from planner.documents.build_steps.model import DESK, BuildStage, Reference, Step, once
 from planner.documents.build_steps.wave_steps import ACCEPTED
 from planner.documents.content.document_info import PublishedWave
+from planner.engine.change_plan import change_plan
 from planner.engine.core.formatting import date, pluralize
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from itertools import takewhile
 
-from planner.change_plan.work import BuildCluster
 from planner.documents.build_steps import Step, steps
 from planner.documents.build_steps.beside_cluster import built_plan
 from planner.documents.build_steps.hyper_v_migration import FIRST_STEP
@@ -12,6 +11,7 @@ from planner.documents.build_steps.own_steps import logged_title
 from planner.documents.build_steps.psd1 import Data, Shown, omit_empty, write
 from planner.documents.build_steps.script_files import BUILD_NODE
 from planner.engine import plan_json
+from planner.engine.change_plan.work import BuildCluster
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
 from planner.engine.former_wording.released_titles import released_titles

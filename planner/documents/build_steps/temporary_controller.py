@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.domain_outages import TEMPORARY_CONTROLLER_GIB
-from planner.change_plan.model import ChangePlan, Task
-from planner.change_plan.work import AddTemporaryController
 from planner.documents.build_steps.model import Step, once
 from planner.documents.build_steps.name_lists import all_names
+from planner.engine.change_plan.domain_outages import TEMPORARY_CONTROLLER_GIB
+from planner.engine.change_plan.model import ChangePlan, Task
+from planner.engine.change_plan.work import AddTemporaryController
 from planner.engine.core.formatting import gib
 
 

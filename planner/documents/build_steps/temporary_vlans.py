@@ -2,9 +2,9 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from planner.change_plan.model import TemporaryVlan
 from planner.documents.build_steps.model import NETWORK_TEAM, Step, once
 from planner.documents.build_steps.switch_ports import trunk_text
+from planner.engine.change_plan.model import TemporaryVlan
 from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
 

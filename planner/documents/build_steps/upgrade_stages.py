@@ -8,8 +8,6 @@ title. With a copy for each node, it would ask to erase a node that an earlier k
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.change_plan import Task, change_plan
-from planner.change_plan.work import UpgradeWindows
 from planner.documents.build_steps.command_line import Code, literal, placeholder
 from planner.documents.build_steps.features import initiators
 from planner.documents.build_steps.handover import hand_over, prove_cluster
@@ -41,6 +39,8 @@ from planner.documents.build_steps.tpm_certificates import restore_certificates,
 from planner.documents.build_steps.upgrade_preparation import prepare_upgrade
 from planner.documents.content.steps import Caution, Commands, Instruction
 from planner.engine.analysis.unnamed_vms import describe_vms
+from planner.engine.change_plan import Task, change_plan
+from planner.engine.change_plan.work import UpgradeWindows
 from planner.engine.core.labels import version_name
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Node

@@ -7,7 +7,6 @@ A *group* is one entry of that data: the settings that identical VMs share, and 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
-from planner.change_plan.vm_versions import has_dynamic_mode
 from planner.documents.build_steps.command_line import (
     OMIT,
     ON,
@@ -36,6 +35,7 @@ from planner.documents.build_steps.vm_data import (
     vms_by_unusual_setting,
 )
 from planner.documents.content.steps import Commands
+from planner.engine.change_plan.vm_versions import has_dynamic_mode
 from planner.engine.core.formatting import join_names
 from planner.engine.core.host_ports import vm_switches
 from planner.engine.core.name_ranges import natural_sorted

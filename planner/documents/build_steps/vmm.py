@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.model import ChangePlan
-from planner.change_plan.vmm import uses_vmm, vmm_requirement
 from planner.documents.build_steps.model import Step, once
 from planner.documents.content.steps import Caution
+from planner.engine.change_plan.model import ChangePlan
+from planner.engine.change_plan.vmm import uses_vmm, vmm_requirement
 from planner.engine.core.plan import Plan
 
 CONSOLE = "the VMM console"

@@ -3,9 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.kept_hosts.sides import Sides
-from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.documents.build_steps.conversion.tools import may_run_from_backup
 from planner.documents.build_steps.migration_tasks import task_facts
 from planner.documents.build_steps.model import DESK, Reference, Step, once
@@ -16,6 +13,9 @@ from planner.documents.build_steps.waves import records
 from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.unnamed_vms import describe_vms
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.kept_hosts.sides import Sides
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.core.appliance_names import BACKUP
 from planner.engine.core.formatting import date, hours, pluralize, storage_size
 from planner.engine.core.grouping import by_key

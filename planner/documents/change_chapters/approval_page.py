@@ -2,12 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan import ChangePlan, change_plan, dated_tasks
-from planner.change_plan.domain_outages import domain_condition
-from planner.change_plan.model import task_numbers
-from planner.change_plan.remaining_findings import after_work
-from planner.change_plan.upgrade_summary import method_statement
-from planner.change_plan.waits import wait_statements
 from planner.documents.change_chapters.phrases import describe_change
 from planner.documents.chapters.configuration import rows_table
 from planner.documents.chapters.confirmation_tables import CHECKS, confirmations
@@ -34,6 +28,12 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.documents.content.drawn import fitted_drawings
 from planner.documents.content.one_page import height_mm, page_height_mm
 from planner.documents.open_questions import open_questions
+from planner.engine.change_plan import ChangePlan, change_plan, dated_tasks
+from planner.engine.change_plan.domain_outages import domain_condition
+from planner.engine.change_plan.model import task_numbers
+from planner.engine.change_plan.remaining_findings import after_work
+from planner.engine.change_plan.upgrade_summary import method_statement
+from planner.engine.change_plan.waits import wait_statements
 from planner.engine.core.plan import Plan
 from planner.engine.rules import Report
 

@@ -2,15 +2,15 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.work import (
+from planner.documents.chapters.resilience import capitalize, in_words
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.work import (
     Kind,
     RaiseFunctionalLevel,
     Reconnect,
     UpgradeWindows,
     VisitNode,
 )
-from planner.documents.chapters.resilience import capitalize, in_words
 from planner.engine.core.formatting import and_list, gib
 from planner.engine.core.labels import version_name
 

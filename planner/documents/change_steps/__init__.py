@@ -6,10 +6,6 @@ Commands run on ``Step.nodes``. A step without nodes is done at the place ``Step
 
 from collections.abc import Iterable
 
-from planner.change_plan.keys import whole_task_key
-from planner.change_plan.model import Task
-from planner.change_plan.outline import recorded_names
-from planner.change_plan.work import Own
 from planner.documents import build_steps
 from planner.documents.build_steps.beside_cluster import built_plan
 from planner.documents.build_steps.model import Step
@@ -20,6 +16,10 @@ from planner.documents.build_steps.temporary_controller import keep_domain_contr
 from planner.documents.change_steps.backups import with_backups_paused
 from planner.documents.change_steps.procedures import procedure, rollback
 from planner.documents.change_steps.repairs import anchor_key
+from planner.engine.change_plan.keys import whole_task_key
+from planner.engine.change_plan.model import Task
+from planner.engine.change_plan.outline import recorded_names
+from planner.engine.change_plan.work import Own
 from planner.engine.core.plan import Plan
 
 __all__ = ["INTRODUCTION", "location", "task_steps", "way_back_steps"]

@@ -7,13 +7,13 @@ answer. One such as ``<name>`` or ``<IPAddress>`` can stand for something else i
 import re
 from dataclasses import replace
 
-from planner.change_plan.model import ChangePlan, Task
 from planner.documents.build_steps.guesses import guess
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.waves import attached_disks
 from planner.documents.change_steps.blanks import LABELS, existing_virtual_nic, shown
 from planner.documents.change_steps.draining import STOPPED_VMS
 from planner.documents.content.steps import QUOTED_OR_BLANK, Commands
+from planner.engine.change_plan.model import ChangePlan, Task
 
 CLUSTER_WIDE = {
     *LABELS.values(),

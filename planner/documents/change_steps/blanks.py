@@ -6,12 +6,12 @@ from functools import partial
 from itertools import chain
 from typing import Any
 
-from planner.change_plan import change_plan
 from planner.documents.build_steps.command_line import Value, compared, placeholder
 from planner.documents.build_steps.guesses import NETWORK_LABELS, Guess, derived, guess
 from planner.documents.build_steps.vm_data import vm_names
 from planner.documents.change_steps.domain_controllers import with_new_dns_servers
 from planner.engine.analysis.unnamed_vms import is_unnamed
+from planner.engine.change_plan import change_plan
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import devices
 from planner.engine.core.caching import once_per_plan

@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.change_plan.model import ChangePlan
-from planner.change_plan.work import AddDomainController, AddTemporaryController
 from planner.documents.build_steps.guesses import guess
 from planner.documents.build_steps.model import Step, once
 from planner.documents.build_steps.temporary_controller import add_temporary_controller
 from planner.documents.change_steps.transition import Transition, on
+from planner.engine.change_plan.model import ChangePlan
+from planner.engine.change_plan.work import AddDomainController, AddTemporaryController
 from planner.engine.core.formatting import and_list
 from planner.engine.core.name_resolution import dns_servers
 from planner.engine.core.paths import find_item

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.routines import MoveDomain
 from planner.documents.build_steps.leaving import health_check
 from planner.documents.build_steps.model import DESK, Step, once
 from planner.documents.build_steps.plan_terms import uses_s2d
 from planner.documents.change_steps.settings import MANUAL_CHANGE, settings_table
 from planner.documents.change_steps.transition import Transition, on
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.change_plan.routines import MoveDomain
 
 
 def prepare_move(change: Transition, work: MoveDomain) -> Step:

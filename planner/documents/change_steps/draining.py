@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.model import Task
 from planner.documents.acceptance.conditions import (
     needs_storage_maintenance_mode,
 )
@@ -28,6 +27,7 @@ from planner.documents.content.steps import Caution, Instruction
 from planner.engine.analysis.capacity.volume_space import NEARLY_FULL_PERCENT
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.unnamed_vms import describe_vms
+from planner.engine.change_plan.model import Task
 from planner.engine.core.formatting import gib
 from planner.engine.rules.checks.storage.space import nearly_full_volumes
 

@@ -6,7 +6,6 @@ Whatever cannot be changed in place is removed before the cables move, and creat
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from planner.change_plan.work import VisitNode
 from planner.documents.build_steps.address_commands import address_commands, frame_size_command
 from planner.documents.build_steps.cluster import network_role_commands
 from planner.documents.build_steps.command_line import NO_PROMPT, ON, Value, block, command
@@ -42,6 +41,7 @@ from planner.documents.change_steps.transition import Transition, on, when_drain
 from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.analysis.network_layout.networks import TOTAL_WEIGHT
+from planner.engine.change_plan.work import VisitNode
 from planner.engine.core.formatting import and_list
 from planner.engine.core.host_ports import uses_weights
 from planner.engine.core.paths import find_item

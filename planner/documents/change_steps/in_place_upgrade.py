@@ -3,8 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.change_plan.upgrade_methods import teams_to_remove
-from planner.change_plan.work import UpgradeWindows
 from planner.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.documents.build_steps.command_line import block
 from planner.documents.build_steps.hosts import QUORUM_BUG
@@ -24,6 +22,8 @@ from planner.documents.change_steps.node_visit import (
 )
 from planner.documents.change_steps.transition import Transition, on, placed, when_drained
 from planner.documents.content.steps import Caution
+from planner.engine.change_plan.upgrade_methods import teams_to_remove
+from planner.engine.change_plan.work import UpgradeWindows
 from planner.engine.core.formatting import and_list, choice
 from planner.engine.core.labels import version_name
 from planner.engine.core.lifecycle import FUNCTIONAL_LEVELS

@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from planner.change_plan.model import ChangePlan, Task
 from planner.documents.build_steps.model import Step
 from planner.documents.change_steps.preparation import MEMBERSHIP_CHANGES
 from planner.documents.change_steps.transition import Transition
+from planner.engine.change_plan.model import ChangePlan, Task
 from planner.engine.core.plan import at_least
 
 SETTING = "(Get-Cluster).AutoBalancerMode"

@@ -4,14 +4,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise
 
-from planner.change_plan.waits import removals_after_trial
-from planner.change_plan.work import (
-    AddNode,
-    RaiseFunctionalLevel,
-    RemoveNode,
-    UpdateVmVersions,
-    UpgradeWindows,
-)
 from planner.documents.build_steps.address_steps import host_address_steps
 from planner.documents.build_steps.handover import TRIAL_PERIOD, finish_upgrade
 from planner.documents.build_steps.hyper_v_settings import host_settings
@@ -44,6 +36,14 @@ from planner.documents.change_steps.validation import ONLINE_TESTS, REPORT, spar
 from planner.documents.change_steps.volumes import wait_for_pool
 from planner.documents.content.steps import Caution
 from planner.engine.analysis.network_atc import uses_network_atc
+from planner.engine.change_plan.waits import removals_after_trial
+from planner.engine.change_plan.work import (
+    AddNode,
+    RaiseFunctionalLevel,
+    RemoveNode,
+    UpdateVmVersions,
+    UpgradeWindows,
+)
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.vms import MIN_VM_VERSION

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.change_plan.work import VisitNode
 from planner.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.documents.build_steps.command_line import command
 from planner.documents.build_steps.model import Step, run
@@ -37,6 +36,7 @@ from planner.documents.change_steps.storage_paths import (
 )
 from planner.documents.change_steps.transition import Transition, on, only_node
 from planner.documents.content.steps import Instruction, instructions
+from planner.engine.change_plan.work import VisitNode
 from planner.engine.core.plan import Plan
 from planner.engine.core.traffic_classes import roce_nics
 

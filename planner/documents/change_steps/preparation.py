@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.work import ChangeSettings, Prepare, VisitNode
 from planner.documents.build_steps.hyper_v_migration import check_vms
 from planner.documents.build_steps.leaving import health_check
 from planner.documents.build_steps.model import Step, run
@@ -12,6 +11,7 @@ from planner.documents.build_steps.upgrade_preparation import kerberos_actions, 
 from planner.documents.build_steps.vmm import check_vmm
 from planner.documents.build_steps.waves.route import Route
 from planner.documents.change_steps.transition import Transition, on
+from planner.engine.change_plan.work import ChangeSettings, Prepare, VisitNode
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
 from planner.engine.core.traffic_classes import has_roce

@@ -2,12 +2,12 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.work import Reconnect
 from planner.documents.build_steps.leaving import health_check
 from planner.documents.build_steps.model import DESK, Step, once
 from planner.documents.change_steps.settings import settings_table
 from planner.documents.change_steps.transition import RACK, Transition
 from planner.documents.content.steps import Caution
+from planner.engine.change_plan.work import Reconnect
 from planner.engine.core.formatting import and_list
 
 

@@ -3,13 +3,13 @@
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from planner.change_plan import Task, change_plan
-from planner.change_plan.work import Repair
 from planner.documents.build_steps.model import Step, run
 from planner.documents.build_steps.plan_terms import is_2008r2, uses_mpio
 from planner.documents.build_steps.storage_connections import list_paths
 from planner.documents.build_steps.storage_data import claims_disks
 from planner.documents.change_steps.transition import ALL_VMS, Transition, on
+from planner.engine.change_plan import Task, change_plan
+from planner.engine.change_plan.work import Repair
 from planner.engine.core.health import describe_fault, remedy_for
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan, at_least

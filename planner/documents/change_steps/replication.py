@@ -3,9 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.change_plan.repairs import prepared_cluster
-from planner.change_plan.replication import AddReplicaBroker, SetUpReplica
 from planner.documents.build_steps import recovery
 from planner.documents.build_steps.guesses import blank_label
 from planner.documents.build_steps.model import DESK, Step, once, run
@@ -24,6 +21,9 @@ from planner.documents.content.steps import Caution, Instruction
 from planner.engine.analysis.new_replicas import newly_replicated
 from planner.engine.analysis.placement.model import instance_names
 from planner.engine.analysis.recovery import replicated_vms
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.change_plan.repairs import prepared_cluster
+from planner.engine.change_plan.replication import AddReplicaBroker, SetUpReplica
 from planner.engine.core.plan import Plan
 
 LIST_HEALTH = f"{ALL_VMS} | Format-Table Name, ReplicationState, ReplicationHealth"

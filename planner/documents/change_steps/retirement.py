@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.work import RetireCluster
 from planner.documents.build_steps.command_line import block, literal
 from planner.documents.build_steps.erasure import erasure_caution
 from planner.documents.build_steps.hyper_v_migration import (
@@ -23,6 +22,7 @@ from planner.documents.change_steps.retired_vms import retire_vms
 from planner.documents.change_steps.transition import ALL_VMS, RACK, STORAGE_TEAM, Transition, on
 from planner.documents.content.steps import Caution
 from planner.engine.analysis.failures.volume_state import array_of_volume
+from planner.engine.change_plan.work import RetireCluster
 from planner.engine.core.formatting import and_list, gib, join_names
 from planner.engine.core.plan import Plan
 

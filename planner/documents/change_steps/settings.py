@@ -3,10 +3,6 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from planner.change_plan.differences import Difference, differences
-from planner.change_plan.operations import COMPATIBILITY_MODE
-from planner.change_plan.vm_versions import MIN_DYNAMIC_MODE_VERSION, has_dynamic_mode
-from planner.change_plan.work import ChangeSettings, Manual, VisitNode
 from planner.documents.build_steps import processor_mode
 from planner.documents.build_steps.cluster import network_role_commands
 from planner.documents.build_steps.command_line import ON, Code, command
@@ -24,6 +20,10 @@ from planner.documents.change_steps.host_network import rebuilt_networks
 from planner.documents.change_steps.transition import ALL_VMS, Transition, on, only_node
 from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.engine.analysis.placement.live_migration import can_live_migrate
+from planner.engine.change_plan.differences import Difference, differences
+from planner.engine.change_plan.operations import COMPATIBILITY_MODE
+from planner.engine.change_plan.vm_versions import MIN_DYNAMIC_MODE_VERSION, has_dynamic_mode
+from planner.engine.change_plan.work import ChangeSettings, Manual, VisitNode
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Host

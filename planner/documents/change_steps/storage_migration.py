@@ -3,9 +3,6 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from planner.change_plan.lun_replacement import replacement_lun
-from planner.change_plan.model import Task
-from planner.change_plan.work import MoveStorage
 from planner.documents.build_steps.command_line import Code, block, literal
 from planner.documents.build_steps.guesses import derived, guess
 from planner.documents.build_steps.model import Step, as_unit, once, run
@@ -25,6 +22,9 @@ from planner.documents.change_steps.volumes import (
     second_folder,
 )
 from planner.documents.content.steps import Caution, Checklist, Instruction
+from planner.engine.change_plan.lun_replacement import replacement_lun
+from planner.engine.change_plan.model import Task
+from planner.engine.change_plan.work import MoveStorage
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.work import AddSwitch, RemoveSwitch
 from planner.documents.build_steps.leaving import health_check
 from planner.documents.build_steps.model import NETWORK_TEAM, Step, once
 from planner.documents.change_steps.transition import RACK, Transition
 from planner.documents.content.steps import Caution, Instruction
 from planner.engine.analysis.connections.storage_paths import fabric_of
 from planner.engine.analysis.connections.switch_links import switch_links, uplinks
+from planner.engine.change_plan.work import AddSwitch, RemoveSwitch
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Switch

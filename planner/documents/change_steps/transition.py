@@ -3,11 +3,11 @@
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
-from planner.change_plan.model import ChangePlan
-from planner.change_plan.work import VisitNode
 from planner.documents.build_steps.model import EVERY_NODE, Step, as_unit, once
 from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.content.steps import Commands, Instruction
+from planner.engine.change_plan.model import ChangePlan
+from planner.engine.change_plan.work import VisitNode
 from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.schema import Node
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.work import FullValidation, Validate
 from planner.documents.build_steps.cluster import validation_commands
 from planner.documents.build_steps.command_line import command, placeholder
 from planner.documents.build_steps.guesses import Guess, derived
@@ -15,6 +14,7 @@ from planner.documents.change_steps.transition import ALL_VMS, Transition, on
 from planner.documents.change_steps.volumes import REQUIRE_UNUSED_DISK, TEST_DISK
 from planner.documents.content.steps import Caution, Instruction
 from planner.engine.analysis.spare_lun import unused_lun
+from planner.engine.change_plan.work import FullValidation, Validate
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
 

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterable
 
-from planner.change_plan.repairs import prepared_cluster
 from planner.documents.build_steps.guesses import derived
 from planner.documents.change_steps.blanks import individual_vms, with_guesses
 from planner.documents.change_steps.transition import Transition
+from planner.engine.change_plan.repairs import prepared_cluster
 
 
 def mark_guessed_names(change: Transition, names: Iterable[str]) -> list[str]:

@@ -2,8 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
-from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.documents.build_steps.command_line import Code, block
 from planner.documents.build_steps.model import Step, once, run
 from planner.documents.build_steps.plan_terms import disk_name
@@ -20,6 +18,8 @@ from planner.documents.change_steps.volumes import (
     list_vm_paths,
 )
 from planner.documents.content.steps import Caution
+from planner.engine.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.core.plan import Plan
 
 READ_VOLUMES = f"$volumes = Import-Clixml -LiteralPath {VOLUME_FILE}"

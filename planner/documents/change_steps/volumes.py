@@ -4,8 +4,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
-from planner.change_plan.work import AddDrives, AddVolumes, ExtendVolumes
 from planner.documents.build_steps.command_line import (
     Code,
     Value,
@@ -33,6 +31,8 @@ from planner.documents.change_steps.storage_paths import path_check, single_path
 from planner.documents.change_steps.transition import ALL_VMS, RACK, STORAGE_TEAM, Transition, on
 from planner.documents.content.steps import Caution, Checklist, Commands, Instruction
 from planner.engine.analysis.resiliency import resiliency_to_build
+from planner.engine.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
+from planner.engine.change_plan.work import AddDrives, AddVolumes, ExtendVolumes
 from planner.engine.core.added_parts import increase
 from planner.engine.core.formatting import and_list, gib
 from planner.engine.core.plan import Plan

@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.change_plan.work import SetWitness
 from planner.documents.build_steps.cluster_quorum import configure_quorum, create_witness_share
 from planner.documents.build_steps.data_file import quorum_data
 from planner.documents.build_steps.model import Step
 from planner.documents.change_steps.transition import Transition, placed
 from planner.documents.change_steps.volumes import create_volumes, retire_volumes
+from planner.engine.change_plan.work import SetWitness
 
 
 def set_witness(change: Transition, work: SetWitness) -> Iterator[Step]:

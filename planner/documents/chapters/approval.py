@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.change_plan.build_obstacle import build_obstacle
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.documents.chapters.configuration import rows_table
@@ -13,6 +12,7 @@ from planner.documents.content.blocks import BLANK, Block, Section, Text
 from planner.documents.host_turns import host_turns
 from planner.documents.open_questions import OpenQuestion
 from planner.documents.shared_hardware import is_shared
+from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.core.baseline import Device
 from planner.engine.core.kept_hosts import kept_hosts, other_nodes
 from planner.engine.core.plan import Plan

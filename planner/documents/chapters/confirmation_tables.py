@@ -1,11 +1,11 @@
 """The table of points to check on site before a change or an upgrade."""
 
-from planner.change_plan import change_plan
 from planner.documents.content.blocks import (
     Heading,
     Table,
     TableCell,
 )
+from planner.engine.change_plan import change_plan
 from planner.engine.core.plan import Plan
 
 CHECKS = "Checks before you start"

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.kept_hosts.drawing import sides_drawing
-from planner.change_plan.kept_hosts.periods import joined_periods
 from planner.documents.build_steps.name_lists import all_names
 from planner.documents.content.blocks import Block, Callout, Text
 from planner.documents.content.drawn import text_size_figure
 from planner.documents.host_turns import host_turns
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.kept_hosts.drawing import sides_drawing
+from planner.engine.change_plan.kept_hosts.periods import joined_periods
 from planner.engine.core.plan import Plan
 
 MAX_DRAWN_TURNS = 4

@@ -4,11 +4,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import takewhile
 
-from planner.change_plan import ChangePlan, Task, dated_tasks
-from planner.change_plan.build_obstacle import build_obstacle
-from planner.change_plan.domain_outages import domain_condition
-from planner.change_plan.waits import wait_statements
-from planner.change_plan.work import Own
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.name_lists import all_names
@@ -21,6 +16,11 @@ from planner.documents.chapters.resilience import capitalize
 from planner.documents.chapters.task_table import deadline_notices, task_table
 from planner.documents.content.blocks import Block, Callout, Strong, Table, Text
 from planner.documents.content.document_info import DocumentInfo
+from planner.engine.change_plan import ChangePlan, Task, dated_tasks
+from planner.engine.change_plan.build_obstacle import build_obstacle
+from planner.engine.change_plan.domain_outages import domain_condition
+from planner.engine.change_plan.waits import wait_statements
+from planner.engine.change_plan.work import Own
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.vm_moves.choices import choices_of

@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.model import task_numbers
-from planner.change_plan.optional_tests import OptionalTest
 from planner.documents.chapters.resilience import in_words
 from planner.documents.content.blocks import Strong, Table, Text
 from planner.documents.content.groups import join_groups
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.model import task_numbers
+from planner.engine.change_plan.optional_tests import OptionalTest
 
 
 def arrangements(change: ChangePlan, task: Task) -> Iterator[Text]:

@@ -8,14 +8,14 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
-from planner.change_plan import change_plan
-from planner.change_plan.kept_hosts.work import ReuseHost
 from planner.documents.build_steps.handover import ACCEPTANCE
 from planner.documents.build_steps.kept_hosts.servers import RELABEL
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.name_lists import all_names, name_pattern
 from planner.documents.content.blocks import Block, Heading, Table, TableCell
 from planner.documents.content.steps import Caution, StepBlock
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.kept_hosts.work import ReuseHost
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan import change_plan
 from planner.documents.chapters.approval import erasure_warning
 from planner.documents.chapters.cover import NOT_CHOSEN, cover, describe_questions
 from planner.documents.chapters.resilience import (
@@ -19,6 +18,7 @@ from planner.documents.content.document_info import DocumentInfo
 from planner.engine.analysis.capacity.memory import memory_with_nodes_down
 from planner.engine.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNKNOWN, UNNOTICED
 from planner.engine.analysis.placement.site_loss import site_losses
+from planner.engine.change_plan import change_plan
 from planner.engine.core.formatting import gib
 from planner.engine.core.guessed_hardware import guessed_hardware
 from planner.engine.core.health import faults_preventing_drain, repair_advice, was_found_healthy

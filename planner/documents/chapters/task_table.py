@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.deadlines import missed_deadlines
 from planner.documents.content.blocks import Callout, Heading, Table, TableCell, Tone
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.deadlines import missed_deadlines
 from planner.engine.core.formatting import hours
 from planner.engine.core.plan import Plan
 

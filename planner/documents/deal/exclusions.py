@@ -2,10 +2,10 @@
 
 import re
 
-from planner.change_plan import change_plan
 from planner.documents.deal.interim_licenses import interim_packs
 from planner.documents.deal.software import software_lines
 from planner.engine.analysis.capacity.licenses import CORES_IN_A_PACK
+from planner.engine.change_plan import change_plan
 from planner.engine.core.backup import sells_backup, sold_protection
 from planner.engine.core.guest_os import is_desktop, parse_guest_os
 from planner.engine.core.plan import Plan

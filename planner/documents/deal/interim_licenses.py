@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.kept_hosts.interim_licenses import interim_cores, uncovered_peaks
 from planner.engine.analysis.capacity.licenses import CORES_IN_A_PACK
+from planner.engine.change_plan.kept_hosts.interim_licenses import interim_cores, uncovered_peaks
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.plan import Plan
 from planner.engine.offers.clusters import clusters_of

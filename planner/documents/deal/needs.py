@@ -3,10 +3,10 @@
 from collections import Counter
 from collections.abc import Iterator, Mapping
 
-from planner.change_plan import change_plan
 from planner.documents.deal import deal, exclusions
 from planner.documents.deal.covers import kinds_of, listed_kind
 from planner.documents.deal.kinds import PARTS, PURCHASES
+from planner.engine.change_plan import change_plan
 from planner.engine.core.backup import without_backup_vm
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan import dated_tasks
 from planner.documents.acceptance.conditions import declines_backup
 from planner.documents.build_steps.conversion.tools import rehearsed_waves
 from planner.documents.prerequisites.model import Prerequisite, ask_for, during_build, need
+from planner.engine.change_plan import dated_tasks
 from planner.engine.core.backup import sells_backup
 from planner.engine.core.formatting import date, join_names
 from planner.engine.core.plan import Plan

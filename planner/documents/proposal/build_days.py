@@ -3,15 +3,15 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from planner.change_plan import change_plan
-from planner.change_plan.build_obstacle import build_obstacle
-from planner.change_plan.new_cluster.from_hosts import build_minutes
-from planner.change_plan.work import BUILD_KINDS
 from planner.documents.proposal.change_days import (
     HANDOVER_DAYS,
     suggested_days,
 )
 from planner.documents.proposal.visits import as_days, billed_minutes
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.build_obstacle import build_obstacle
+from planner.engine.change_plan.new_cluster.from_hosts import build_minutes
+from planner.engine.change_plan.work import BUILD_KINDS
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import total_load

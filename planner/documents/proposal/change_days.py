@@ -3,10 +3,10 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from planner.change_plan import ProjectDates, Task, change_plan, dated_clusters
-from planner.change_plan.window_groups import takes_window
-from planner.change_plan.work import BUILD_KINDS
 from planner.documents.proposal.visits import Visit, after_hours_days, visits_for
+from planner.engine.change_plan import ProjectDates, Task, change_plan, dated_clusters
+from planner.engine.change_plan.window_groups import takes_window
+from planner.engine.change_plan.work import BUILD_KINDS
 from planner.engine.core.plan import Plan
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.clusters import clusters_of

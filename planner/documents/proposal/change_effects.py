@@ -5,7 +5,6 @@ from dataclasses import replace
 from enum import IntEnum, auto
 from typing import Literal, NamedTuple
 
-from planner.change_plan.remaining_findings import after_work
 from planner.documents.proposal.change_scope import Measure, measures
 from planner.documents.proposal.facts import UNMET_REQUIREMENT_RULE, Facts
 from planner.documents.proposal.failures import Outcome, Subject, outcomes_of
@@ -13,6 +12,7 @@ from planner.documents.proposal.fault_outcomes import outcomes_by_kind, repair_t
 from planner.documents.proposal.proposal import Proposal
 from planner.engine.analysis.connections.storage_speed import storage_gbps
 from planner.engine.analysis.failures.effects import OUTAGE
+from planner.engine.change_plan.remaining_findings import after_work
 from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.health import KINDS
 from planner.engine.core.hosted_arrays import physical_arrays

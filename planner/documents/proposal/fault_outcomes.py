@@ -3,8 +3,8 @@
 from collections.abc import Mapping
 from typing import get_args
 
-from planner.change_plan import Task, change_plan
-from planner.change_plan.work import Repair
+from planner.engine.change_plan import Task, change_plan
+from planner.engine.change_plan.work import Repair
 from planner.engine.core.grouping import by_key
 from planner.engine.core.health import current_faults, is_minor
 from planner.engine.core.lasting_faults import subject_after

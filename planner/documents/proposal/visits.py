@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from datetime import date, time
 from typing import Literal, NamedTuple
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.change_plan.waits import planned_waits
-from planner.change_plan.work_clock import TASK_MINUTES_PER_DAY
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.change_plan.waits import planned_waits
+from planner.engine.change_plan.work_clock import TASK_MINUTES_PER_DAY
 from planner.engine.core.grouping import by_key
 from planner.engine.core.maintenance_window import weekday_numbers
 from planner.engine.core.working_days import SATURDAY

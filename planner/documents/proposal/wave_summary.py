@@ -4,10 +4,10 @@ import hashlib
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from planner.change_plan import Task
-from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.documents.proposal.dated_work import ClusterWork, OptionWork
 from planner.documents.proposal.migration_issues import migration_issues
+from planner.engine.change_plan import Task
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.core.formatting import hours
 from planner.engine.core.name_ranges import abbreviate_names
 from planner.engine.core.plan import Plan

@@ -3,9 +3,9 @@
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from itertools import groupby
 
-from planner.change_plan import Task
-from planner.change_plan.upgrade_summary import upgrade_rounds
 from planner.documents.proposal.dated_work import OptionWork
+from planner.engine.change_plan import Task
+from planner.engine.change_plan.upgrade_summary import upgrade_rounds
 from planner.engine.core.grouping import by_key
 
 MAX_PERIODS = 5

@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from math import ceil
 
-from planner.change_plan.node_effects import overfills_pool
-from planner.change_plan.vm_files import reformatted_pool_volumes
 from planner.engine.analysis.capacity.storage_pool import drive_roles, pool_drives
 from planner.engine.analysis.network_layout.networks import free_name
+from planner.engine.change_plan.node_effects import overfills_pool
+from planner.engine.change_plan.vm_files import reformatted_pool_volumes
 from planner.engine.core.baseline import existing_device
 from planner.engine.core.formatting import gib_to_tb, pluralize, tb, with_unit
 from planner.engine.core.ownership import with_ownership

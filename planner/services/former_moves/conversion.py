@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import get_args
 
-from planner.change_plan.new_cluster.fixed_waves import edited_waves
 from planner.engine.analysis.waves import MIB_PER_GIB
+from planner.engine.change_plan.new_cluster.fixed_waves import edited_waves
 from planner.engine.core.maintenance_window import MAX_OPEN_MINUTES, MIN_HOURS, YEARS
 from planner.engine.core.plan import Plan
 from planner.engine.core.quantities import GB_PER_GIB

@@ -5,7 +5,7 @@ from datetime import timedelta
 
 from django.utils import timezone
 
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.engine.core.project_dates import (
     FinishedTask,
     OfferProgress,

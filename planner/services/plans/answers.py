@@ -5,9 +5,9 @@ from typing import NamedTuple
 
 from django.db import transaction
 
-from planner.change_plan.differences import differences
 from planner.designer.answered_facts import split_answers, with_answers
 from planner.designer.corrected_changes import with_corrected_hardware
+from planner.engine.change_plan.differences import differences
 from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.plan import Plan
 from planner.models import Action, Plan as PlanRow, User

@@ -6,8 +6,8 @@ A date that merely becomes possible later moves nothing, because the client expe
 from dataclasses import replace
 from datetime import date
 
-from planner.change_plan import ProjectDates
-from planner.change_plan.dating import dated_tasks, entered_days
+from planner.engine.change_plan import ProjectDates
+from planner.engine.change_plan.dating import dated_tasks, entered_days
 from planner.engine.core.plan import Plan
 from planner.models import Plan as PlanRow
 from planner.services.build_records import records_of

@@ -5,10 +5,10 @@ from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
-from planner.change_plan import ChangePlan, change_plan, dated_tasks
-from planner.change_plan.kept_hosts.started_turns import turns_reached
-from planner.change_plan.new_cluster.dropped_vms import with_retirement_decided
-from planner.change_plan.new_cluster.fixed_waves import (
+from planner.engine.change_plan import ChangePlan, change_plan, dated_tasks
+from planner.engine.change_plan.kept_hosts.started_turns import turns_reached
+from planner.engine.change_plan.new_cluster.dropped_vms import with_retirement_decided
+from planner.engine.change_plan.new_cluster.fixed_waves import (
     edited_waves,
     vms_by_wave,
     wave_contents,
@@ -18,7 +18,7 @@ from planner.change_plan.new_cluster.fixed_waves import (
     with_waves_kept,
     without_fixed_vms,
 )
-from planner.change_plan.work import BuildCluster
+from planner.engine.change_plan.work import BuildCluster
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
 from planner.engine.schema import StartedTurn

@@ -6,15 +6,15 @@ from itertools import pairwise
 from django.db import transaction
 from django.db.models import Q, QuerySet
 
-from planner.change_plan.new_cluster.fixed_waves import (
+from planner.engine.change_plan.new_cluster.fixed_waves import (
     WAVE_IN_STEP_KEY,
     vm_renamer,
     vms_by_wave,
     wave_in_key,
     waves_in_keys,
 )
-from planner.change_plan.new_cluster.moved_vms import with_vms_kept
-from planner.change_plan.new_cluster.wave_names import MIGRATION_STEP
+from planner.engine.change_plan.new_cluster.moved_vms import with_vms_kept
+from planner.engine.change_plan.new_cluster.wave_names import MIGRATION_STEP
 from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
 from planner.engine.core.vm_origins import with_vm_edits_recorded

@@ -12,10 +12,10 @@ from ninja import Field, Query, Router, Schema
 from ninja.errors import HttpError, ValidationError
 
 import clusterwright
-from planner.change_plan.overview import change_overview
 from planner.designer.change_request import read_request
 from planner.designer.planned_changes import ChangeError
 from planner.engine import plan_json
+from planner.engine.change_plan.overview import change_overview
 from planner.engine.core.faults import ArgumentError
 from planner.engine.core.plan import Plan
 from planner.engine.core.project_dates import ProjectDates

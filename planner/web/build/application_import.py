@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from django.urls import reverse
 
-from planner.change_plan.new_cluster.host_moves import groups_of
 from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.change_plan.new_cluster.host_moves import groups_of
 from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

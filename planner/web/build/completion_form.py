@@ -6,7 +6,7 @@ from django import forms
 from django.http import QueryDict
 from django.utils import timezone
 
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.engine.core.formatting import date
 from planner.models import Plan as PlanRow, User
 from planner.services.done_tasks import LoggedDayError, correct_done_day, done_tasks

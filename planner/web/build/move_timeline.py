@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
-from planner.change_plan import ChangePlan
+from planner.engine.change_plan import ChangePlan
 from planner.engine.offers.schedule import Calendar
 
 Span = tuple[datetime.date, datetime.date]

@@ -2,9 +2,9 @@
 
 from django.urls import reverse
 
-from planner.change_plan.guesses import Fact
 from planner.designer.running_cluster import is_description
 from planner.documents.open_questions import OpenQuestion
+from planner.engine.change_plan.guesses import Fact
 from planner.engine.core.paths import field_path, find_part, find_value, names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import UNSET

@@ -8,8 +8,8 @@ from django.shortcuts import redirect, render
 from django.utils.text import capfirst
 from django.views.decorators.http import require_http_methods, require_safe
 
-from planner.change_plan import ChangePlan, change_plan
 from planner.designer.corrected_changes import with_corrected_hardware
+from planner.engine.change_plan import ChangePlan, change_plan
 from planner.engine.comparison.changed_values import changed_values
 from planner.engine.comparison.planned_values import planned_values
 from planner.engine.core.corrections import apply_corrections

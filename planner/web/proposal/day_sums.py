@@ -5,8 +5,8 @@ from typing import NamedTuple
 
 from django.forms import BoundField
 
-from planner.change_plan.model import task_numbers
 from planner.documents.proposal.visits import Visit, VisitKind, after_hours_days
+from planner.engine.change_plan.model import task_numbers
 from planner.engine.core.formatting import hours, pluralize
 from planner.engine.core.grouping import by_key
 

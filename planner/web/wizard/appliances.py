@@ -4,8 +4,8 @@ from typing import NamedTuple
 
 from django.contrib import messages
 
-from planner.change_plan.new_cluster.fixed_waves import planned_waves
 from planner.engine.analysis.placement.model import instance_names
+from planner.engine.change_plan.new_cluster.fixed_waves import planned_waves
 from planner.engine.vm_moves.appliances import (
     conversion_warning,
     converted_appliances,

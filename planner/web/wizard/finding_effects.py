@@ -4,9 +4,9 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from planner.change_plan import change_plan
-from planner.change_plan.kept_hosts.periods import UnprotectedPeriod, count_unprotected_vms
 from planner.engine.analysis.new_cluster import changes_vendor, is_new_cluster, upgraded_from
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.kept_hosts.periods import UnprotectedPeriod, count_unprotected_vms
 from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.known_hardware.nodes import unlisted_processor_note

@@ -4,12 +4,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, get_args
 
-from planner.change_plan.new_cluster.old_hosts import cause_on_hosts
-from planner.change_plan.new_cluster.wording import STOP_REASONS
 from planner.designer.host_nodes import ANY_NODE, with_planned_memory
 from planner.designer.questions import old_hosts
 from planner.designer.questions.question import AnswersError
 from planner.designer.questions.servers import Server
+from planner.engine.change_plan.new_cluster.old_hosts import cause_on_hosts
+from planner.engine.change_plan.new_cluster.wording import STOP_REASONS
 from planner.engine.core import quantities
 from planner.engine.core.formatting import choice, gib, join_names, pluralize
 from planner.engine.core.grouping import by_key

@@ -3,10 +3,10 @@
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.change_plan.new_cluster.states import clusters_after
 from planner.documents.chapters.resilience import in_words
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.change_plan.new_cluster.states import clusters_after
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
 from planner.engine.core.quantities import COPY_RATE

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from itertools import groupby
 
-from planner.change_plan import ChangePlan, ProjectDates, Task
+from planner.engine.change_plan import ChangePlan, ProjectDates, Task
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
 from planner.engine.vm_moves.choices import subscription_end

@@ -7,15 +7,15 @@ from typing import NamedTuple
 from django import forms
 from django.http import QueryDict
 
-from planner.change_plan import ProjectDates, dated_tasks
-from planner.change_plan.new_cluster.fixed_waves import wave_contents
-from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.change_plan.new_cluster.wave_editing import (
+from planner.engine.change_plan import ProjectDates, dated_tasks
+from planner.engine.change_plan.new_cluster.fixed_waves import wave_contents
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.change_plan.new_cluster.wave_editing import (
     WaveEditError,
     with_earliest_date,
     with_vms_moved,
 )
-from planner.change_plan.new_cluster.wave_members import WaveMember
+from planner.engine.change_plan.new_cluster.wave_members import WaveMember
 from planner.engine.core.formatting import date, join_names, storage_size
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

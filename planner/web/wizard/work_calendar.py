@@ -4,7 +4,7 @@ from calendar import Calendar
 from datetime import date, timedelta
 from typing import NamedTuple
 
-from planner.change_plan.timetable import date_range
+from planner.engine.change_plan.timetable import date_range
 from planner.engine.core.maintenance_window import weekday_numbers
 from planner.engine.core.public_holidays import public_holidays
 from planner.engine.core.working_days import DAY, SATURDAY, closed_period, reason_of, working_days

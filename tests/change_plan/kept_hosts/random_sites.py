@@ -4,8 +4,8 @@ import datetime
 from dataclasses import replace
 
 from clusterwright import quick_start
-from planner.change_plan import ProjectDates, change_plan
-from planner.change_plan.new_cluster.wave_editing import with_earliest_date, with_vms_moved
+from planner.engine.change_plan import ProjectDates, change_plan
+from planner.engine.change_plan.new_cluster.wave_editing import with_earliest_date, with_vms_moved
 from planner.engine.core.paths import with_value
 from planner.engine.schema import Application, VmSource
 from planner.engine.vm_moves.appliances import with_retired

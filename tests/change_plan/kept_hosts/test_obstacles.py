@@ -7,12 +7,12 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.change_plan import ProjectDates, change_plan, dated_tasks
-from planner.change_plan.build_obstacle import build_obstacle
-from planner.change_plan.deadlines import missed_deadlines
 from planner.documents import register_sheets
 from planner.documents.build_steps import steps
 from planner.documents.build_steps.script_folder import script_folder
+from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
+from planner.engine.change_plan.build_obstacle import build_obstacle
+from planner.engine.change_plan.deadlines import missed_deadlines
 from planner.engine.core.paths import with_value
 from planner.engine.schema import DomainController, RecoveryGroup, Storage, Witness
 from tests.change_plan.migrations import vm

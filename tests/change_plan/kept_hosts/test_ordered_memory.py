@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan.build_obstacle import build_obstacle
 from planner.designer.answering import answers_of, change_answers
+from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.core.formatting import gib
 from planner.engine.rules import check
 from planner.recommendation.considerations import considerations

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.change_plan import change_plan
-from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from tests.support.kept_hosts import standalone_hosts, three_esxi_hosts
 from tests.support.requests import plan_text, proposal_text
 

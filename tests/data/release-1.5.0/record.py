@@ -7,8 +7,8 @@ from datetime import date
 from pathlib import Path
 
 from clusterwright import quick_start
-from planner.change_plan import ProjectDates, dated_tasks
 from planner.engine import plan_json
+from planner.engine.change_plan import ProjectDates, dated_tasks
 from planner.engine.schema import MaintenanceWindow
 from tests.change_plan.replacements import handover, offline_move, replacement
 from tests.support.kept_hosts import HOST, one_kept_host, standalone_hosts, three_esxi_hosts

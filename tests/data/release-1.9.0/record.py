@@ -10,8 +10,8 @@ from django.db import connection
 
 from clusterwright import quick_start
 from planner import __version__
-from planner.change_plan import change_plan
 from planner.documents.build_progress import step_progress
+from planner.engine.change_plan import change_plan
 from planner.engine.core.renaming import without_broken_references
 from planner.engine.schema import MigrationChoices
 from planner.models import Guest, ShareLink, User

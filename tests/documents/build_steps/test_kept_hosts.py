@@ -6,7 +6,6 @@ from functools import cache
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.documents.acceptance.numbered import numbered_tests
 from planner.documents.acceptance.rounds import acceptance_rounds
 from planner.documents.build_progress import TaskIndex, all_tasks
@@ -14,6 +13,7 @@ from planner.documents.build_steps import steps
 from planner.documents.chapters.repeated_hosts import repeated_steps
 from planner.documents.content.blocks import StageOpening
 from planner.documents.content.steps import plain_lines
+from planner.engine.change_plan import change_plan
 from tests.documents.build_steps.plans import listed
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
 

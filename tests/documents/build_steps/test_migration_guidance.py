@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
 from planner.documents.build_steps.move import migration_steps
+from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part
 from tests.documents.corpus import texts_of
 

@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.documents.acceptance.rounds import acceptance_rounds
 from planner.documents.chapters.migration_schedule import migration_schedule
 from planner.documents.content.blocks import Table
+from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.diagrams.ethernet import ethernet_topology
 from tests.documents.build_steps.test_kept_hosts import listed, site_named, text_of

@@ -1,8 +1,8 @@
 """Finds the tasks and steps of a change."""
 
-from planner.change_plan import change_plan
 from planner.documents.change_steps import task_steps
 from planner.documents.content.steps import plain_lines
+from planner.engine.change_plan import change_plan
 
 
 def first_task(plan, kind):

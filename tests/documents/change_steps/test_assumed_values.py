@@ -5,7 +5,6 @@ import re
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
 from planner.designer.planned_changes import (
     add_node,
     replace_array,
@@ -14,6 +13,7 @@ from planner.designer.planned_changes import (
 )
 from planner.documents.change_steps import task_steps, way_back_steps
 from planner.documents.change_steps.blanks import LABELS
+from planner.engine.change_plan import change_plan
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.paths import parts_at, with_value

@@ -4,7 +4,6 @@ import re
 from dataclasses import replace
 from functools import cache
 
-from planner.change_plan import change_plan
 from planner.designer.planned_changes import (
     add_node,
     replace_array,
@@ -16,6 +15,7 @@ from planner.documents.change_chapters.team_values import addresses
 from planner.documents.change_steps import task_steps, way_back_steps
 from planner.documents.content.blocks import Table
 from planner.documents.printing import build_plan_document
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, map_parts, with_value
 from planner.recommendation import recommend

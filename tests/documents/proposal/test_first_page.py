@@ -6,11 +6,11 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.change_plan import change_plan
 from planner.documents.content.blocks import Bullets, Table
 from planner.documents.proposal.english.task_phrases import describe_effect
 from planner.documents.proposal.preparation import document, prepare
 from planner.documents.proposal.work_periods import work_periods
+from planner.engine.change_plan import change_plan
 from planner.engine.core.formatting import date, hours
 from planner.engine.schema import MigrationChoices
 from planner.services.offers.page_content import ProposalContent

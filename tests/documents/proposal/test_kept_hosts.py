@@ -6,9 +6,6 @@ from functools import cache
 
 import pytest
 
-from planner.change_plan import change_plan, dated_tasks
-from planner.change_plan.durations import MINUTES
-from planner.change_plan.timetable import date_range
 from planner.documents.chapters.host_states import failover_notice
 from planner.documents.proposal.build_days import build_days, missing_days
 from planner.documents.proposal.change_days import phase_visits
@@ -16,6 +13,9 @@ from planner.documents.proposal.english.kept_hosts import task_notes
 from planner.documents.proposal.english.licenses import FULLER_HOSTS
 from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.preparation import remarks
+from planner.engine.change_plan import change_plan, dated_tasks
+from planner.engine.change_plan.durations import MINUTES
+from planner.engine.change_plan.timetable import date_range
 from planner.engine.core.formatting import date, storage_size
 from planner.engine.core.paths import with_value
 from planner.engine.offers.clauses import Clause

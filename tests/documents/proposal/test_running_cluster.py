@@ -9,7 +9,6 @@ import pytest
 
 import clusterwright
 from planner import cli
-from planner.change_plan import change_plan
 from planner.designer.planned_changes import (
     add_node,
     replace_array,
@@ -22,6 +21,7 @@ from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.opening import suggested_opening, title
 from planner.documents.proposal.preparation import prepare, remarks
 from planner.engine import plan_json
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.paths import with_value
 from planner.engine.offers import offer_json

@@ -6,8 +6,8 @@ from datetime import date, timedelta
 import pytest
 from django.urls import reverse
 
-from planner.change_plan import dated_tasks
 from planner.documents.build_progress import all_tasks
+from planner.engine.change_plan import dated_tasks
 from planner.engine.core.paths import with_value
 from planner.engine.core.project_dates import FinishedTask
 from planner.engine.offers.schema import Offer

@@ -5,9 +5,9 @@ from functools import cache
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.designer.planned_changes import add_node, upgrade_windows
 from planner.documents.build_progress import build_state, step_progress
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import with_baseline
 from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.rename_detection import apply_renames

@@ -5,7 +5,7 @@ from functools import partial
 import pytest
 from django.contrib.messages import SUCCESS, WARNING
 
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part
 from planner.engine.schema import OwnTask
 from planner.services.plans.today import create_project

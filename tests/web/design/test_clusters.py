@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
 from planner.engine.core.ownership import existing_server
 from planner.engine.core.plan import Plan

@@ -9,8 +9,8 @@ import pypdf
 import pytest
 from django.urls import reverse
 
-from planner.change_plan import dated_tasks, dating, scheduler
 from planner.documents.proposal.english import migration_work
+from planner.engine.change_plan import dated_tasks, dating, scheduler
 from planner.engine.core.formatting import date
 from planner.engine.core.paths import with_value
 from planner.engine.core.working_days import DAY

@@ -5,8 +5,8 @@ from functools import cache
 from django.urls import reverse
 
 from planner import cli
-from planner.change_plan.build_obstacle import build_obstacle
 from planner.engine import plan_json
+from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.offers import offer_json
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import options_of

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
-from planner.change_plan.new_cluster.dropped_vms import dropped_vms
 from planner.engine.analysis.capacity.array_space import is_calculated_minimum
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.new_cluster.dropped_vms import dropped_vms
 from planner.engine.core.guessed_hardware import guessed_hardware, guessed_volumes
 from planner.engine.core.vm_origins import new_rows, new_vm_count
 from planner.services.plans.today import become_today, create_project

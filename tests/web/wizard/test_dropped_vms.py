@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
-from planner.change_plan.new_cluster.states import clusters_after
-from planner.change_plan.states import edited
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.new_cluster.states import clusters_after
+from planner.engine.change_plan.states import edited
 from planner.engine.core.vms import total_load
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 from django.utils import timezone
 
-from planner.change_plan import change_plan
-from planner.change_plan.states import edited
 from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.states import edited
 from planner.engine.core.rename_detection import apply_renames
 from planner.engine.schema import OwnStep, OwnTask, StepNote, TaskEdit
 from planner.models import Plan as PlanRow, StepRecord

@@ -3,7 +3,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.change_plan import change_plan, dated_tasks
+from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.core.formatting import date
 from planner.services.project_dates import project_dates
 from tests.support.kept_host_input import ESXI_INPUT, ONE_HOST_INPUT

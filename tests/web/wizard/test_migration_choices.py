@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 
 import clusterwright
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.web.wizard.steps import tasks_step

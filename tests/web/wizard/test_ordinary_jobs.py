@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.change_plan import change_plan
 from planner.designer.quick_start import quick_start
+from planner.engine.change_plan import change_plan
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.ownership import added_memory_gib
 from planner.services.plans.today import create_project, plan_change

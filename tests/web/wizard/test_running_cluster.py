@@ -6,10 +6,10 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import resolve, reverse
 
-from planner.change_plan import change_plan
 from planner.designer.answering import with_design
 from planner.designer.planned_changes import replace_servers
 from planner.documents.proposal.english.measures import describe_scope
+from planner.engine.change_plan import change_plan
 from planner.engine.core.assumptions import assumed_places, confirm, is_assumed
 from planner.engine.core.baseline import start_change
 from planner.engine.core.guessed_hardware import guessed_volumes

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from datetime import date
 
-from planner.change_plan import ProjectDates, dated_tasks
+from planner.engine.change_plan import ProjectDates, dated_tasks
 from planner.web.wizard.task_list import task_groups
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
 

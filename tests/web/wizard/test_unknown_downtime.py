@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.change_plan import change_plan
 from planner.designer.planned_changes import replace_array, replace_servers
+from planner.engine.change_plan import change_plan
 from planner.engine.core.known_hardware.processors import processor_vendor
 from planner.engine.core.paths import with_value
 from planner.models import Guest

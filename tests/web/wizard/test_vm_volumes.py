@@ -3,8 +3,8 @@
 import pytest
 from django.urls import reverse
 
-from planner.change_plan import change_plan
 from planner.designer.planned_changes import add_node
+from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.models import Guest
 from planner.services.plans.today import create_project

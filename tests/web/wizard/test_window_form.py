@@ -9,7 +9,7 @@ from django.http import QueryDict
 from django.urls import reverse
 
 import clusterwright
-from planner.change_plan import change_plan
+from planner.engine.change_plan import change_plan
 from planner.engine.schema import ClosedDates, OwnWork
 from planner.services.offers.options import add_option
 from planner.services.plans.today import create_project, plan_change

@@ -6,7 +6,6 @@ Machine Manager and with Windows Admin Center.
 
 from collections.abc import Collection, Iterator
 
-from planner.change_plan import ChangePlan, Task
 from planner.documents.build_steps.conversion.notes import (
     disk_notes,
     firmware_notes,
@@ -14,6 +13,7 @@ from planner.documents.build_steps.conversion.notes import (
 )
 from planner.documents.build_steps.model import Step, once
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.change_plan import ChangePlan, Task
 from planner.engine.core.plan import Plan
 from planner.engine.core.vm_origins import has_only_physical, migrated_rows, rows_of
 from planner.engine.schema.migration import Method

@@ -2,9 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan import Task
-from planner.change_plan.kept_hosts.tasks import COMPATIBILITY_KEY
-from planner.change_plan.kept_hosts.work import EnableCompatibility
 from planner.documents.build_steps import processor_mode
 from planner.documents.build_steps.command_line import Code, block, placeholder
 from planner.documents.build_steps.kept_hosts.standalone import FIND_VM
@@ -15,6 +12,9 @@ from planner.documents.build_steps.name_lists import all_names
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.engine.analysis.unnamed_vms import describe_vms
+from planner.engine.change_plan import Task
+from planner.engine.change_plan.kept_hosts.tasks import COMPATIBILITY_KEY
+from planner.engine.change_plan.kept_hosts.work import EnableCompatibility
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 

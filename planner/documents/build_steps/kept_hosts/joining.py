@@ -3,9 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.kept_hosts.compatibility import vms_kept_running
-from planner.change_plan.kept_hosts.work import ReuseHost
 from planner.documents.build_steps import tpm_certificates as tpm
 from planner.documents.build_steps.cluster import define_fault_domains, networks, unused_adapters
 from planner.documents.build_steps.cluster_quorum import witness
@@ -27,6 +24,9 @@ from planner.documents.change_steps.membership import configure_member
 from planner.documents.change_steps.transition import Transition, on, only_node
 from planner.documents.change_steps.validation import ONLINE_TESTS, REPORT, spare_disk_test
 from planner.documents.content.steps import Caution
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.kept_hosts.compatibility import vms_kept_running
+from planner.engine.change_plan.kept_hosts.work import ReuseHost
 from planner.engine.core.plan import Plan, at_least
 
 

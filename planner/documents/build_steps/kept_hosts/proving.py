@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.change_plan.kept_hosts.work import ReuseHost
 from planner.documents.acceptance.conditions import can_migrate, maintenance_limit
 from planner.documents.build_steps.command_line import literal
 from planner.documents.build_steps.handover import (
@@ -23,6 +22,7 @@ from planner.documents.build_steps.vm_data import TEST_VM
 from planner.documents.build_steps.volumes import ownership_test
 from planner.documents.change_steps.validation import ONLINE_TESTS, REPORT
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.change_plan.kept_hosts.work import ReuseHost
 from planner.engine.core.plan import Plan
 
 CSVS_IN_USE = Caution(

@@ -3,8 +3,6 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.documents.build_steps.hosts import install_server_parts
 from planner.documents.build_steps.hyper_v_migration import (
     OUTSIDE_CONTROLLER,
@@ -22,6 +20,8 @@ from planner.documents.build_steps.waves import access
 from planner.documents.change_steps.cabling import new_cables
 from planner.documents.change_steps.transition import RACK, only_node
 from planner.documents.content.steps import Caution, Instruction
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.engine.core.kept_hosts import keeps_name, needs_boot_drives
 from planner.engine.core.plan import Plan
 from planner.engine.schema import OldHost

@@ -3,15 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.change_plan import ChangePlan, Task, change_plan
-from planner.change_plan.kept_hosts.work import (
-    EmptyHost,
-    EnableCompatibility,
-    FailoverTests,
-    ReuseHost,
-)
-from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.change_plan.work import AddTemporaryController, BuildCluster
 from planner.documents.build_steps.kept_hosts.closing import closing_stage
 from planner.documents.build_steps.kept_hosts.compatibility import enable_compatibility
 from planner.documents.build_steps.kept_hosts.first_nodes import first_stages
@@ -29,6 +20,15 @@ from planner.documents.build_steps.model import BuildStage, Step
 from planner.documents.build_steps.move import prepare_waves, wave_procedures
 from planner.documents.build_steps.name_lists import all_names, every_node
 from planner.documents.build_steps.temporary_controller import add_temporary_controller
+from planner.engine.change_plan import ChangePlan, Task, change_plan
+from planner.engine.change_plan.kept_hosts.work import (
+    EmptyHost,
+    EnableCompatibility,
+    FailoverTests,
+    ReuseHost,
+)
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.change_plan.work import AddTemporaryController, BuildCluster
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.kept_hosts import keeps_name
 from planner.engine.core.plan import Plan

@@ -3,8 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.change_plan import Task
-from planner.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
 from planner.documents.build_steps import tpm_certificates as tpm
 from planner.documents.build_steps.command_line import Code, literal
 from planner.documents.build_steps.erasure import erasure_caution
@@ -17,6 +15,8 @@ from planner.documents.build_steps.waves import access, transfer
 from planner.documents.change_steps.transition import RACK
 from planner.documents.content.steps import Caution, Checklist, Instruction
 from planner.engine.analysis.unnamed_vms import describe_vms
+from planner.engine.change_plan import Task
+from planner.engine.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
 from planner.engine.core.formatting import storage_size
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan, at_least

@@ -3,9 +3,9 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.work import BuildCluster
 from planner.documents.build_steps.model import Step
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.work import BuildCluster
 from planner.engine.core.kept_hosts import existing_hosts
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Node

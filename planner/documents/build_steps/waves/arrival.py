@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.confirmations import ALL_VMS
 from planner.documents.build_steps import processor_mode
 from planner.documents.build_steps.command_line import Code, block
 from planner.documents.build_steps.model import DESK, Step, once
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.route import CHOOSE_NODE, Route
 from planner.documents.build_steps.waves.transfer import ONE_COPY, VM_FOLDER
+from planner.engine.change_plan.confirmations import ALL_VMS
 from planner.engine.core.plan import at_least
 from planner.engine.vm_moves.choices import choices_of
 

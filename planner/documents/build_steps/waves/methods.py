@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.waves import arrival, attached_disks, transfer
 from planner.documents.build_steps.waves.route import Route
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 
 
 def uses_move_vm(wave: MoveVms) -> bool:

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from planner.change_plan.new_cluster.move_vms import MoveVms
 from planner.documents.build_steps.command_line import Code, Value, block
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.repetition import for_each
@@ -10,6 +9,7 @@ from planner.documents.build_steps.waves.route import RECORD_FILES, Route
 from planner.documents.content.steps import Caution, Instruction
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.unnamed_vms import describe_vms
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import volumes_of

@@ -3,8 +3,6 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from planner.change_plan.confirmations import ALL_VMS
-from planner.change_plan.new_cluster.old_hosts import hosts_of
 from planner.documents.build_steps.command_line import Code, Value, block, literal
 from planner.documents.build_steps.model import EVERY_NODE, Step, as_unit, once
 from planner.documents.build_steps.name_lists import awaits_nodes
@@ -12,6 +10,8 @@ from planner.documents.build_steps.plan_terms import is_2008r2
 from planner.documents.build_steps.repetition import for_each
 from planner.documents.build_steps.waves.scripts import Script, ScriptCall
 from planner.documents.content.steps import Instruction
+from planner.engine.change_plan.confirmations import ALL_VMS
+from planner.engine.change_plan.new_cluster.old_hosts import hosts_of
 from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
 from planner.engine.vm_moves.choices import choices_of

@@ -7,8 +7,6 @@ host, the steps that its VMs may need instead are optional.
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.change_plan.new_cluster.old_hosts import hosts_of, missing_answers
 from planner.documents.build_steps.command_line import placeholder
 from planner.documents.build_steps.model import DESK, Step, once
 from planner.documents.build_steps.waves import arrival, attached_disks, records, transfer
@@ -17,6 +15,8 @@ from planner.documents.build_steps.waves.rollback import RESUME_BACKUPS
 from planner.documents.build_steps.waves.route import Route
 from planner.documents.content.steps import Caution, Instruction
 from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.change_plan.new_cluster.old_hosts import hosts_of, missing_answers
 from planner.engine.core.plan import Plan
 
 ROLL_BACK = "return-to-hosts"

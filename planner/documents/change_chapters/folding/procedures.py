@@ -5,8 +5,6 @@ from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from planner.change_plan import change_plan
-from planner.change_plan.work import RaiseFunctionalLevel, UpdateVmVersions, UpgradeWindows
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.name_lists import name_pattern
 from planner.documents.change_chapters.folding.alignment import align
@@ -23,6 +21,8 @@ from planner.documents.change_steps import way_back_steps
 from planner.documents.change_steps.blank_scopes import BlankScopes
 from planner.documents.change_steps.transition import Transition
 from planner.documents.work import work_stages
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.work import RaiseFunctionalLevel, UpdateVmVersions, UpgradeWindows
 from planner.engine.core.plan import Plan
 
 # With less in common, the exceptions would be harder to follow than a second copy.

@@ -4,9 +4,9 @@ import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
-from planner.change_plan.model import Task, task_numbers
 from planner.documents.build_steps.model import Step
 from planner.documents.build_steps.name_lists import name_pattern
+from planner.engine.change_plan.model import Task, task_numbers
 from planner.engine.core.grouping import by_key
 
 NODE, PARTNER = "the node", "the partner node"

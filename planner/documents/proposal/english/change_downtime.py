@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from planner.change_plan import ChangePlan
-from planner.change_plan.domain_outages import domain_condition
+from planner.engine.change_plan import ChangePlan
+from planner.engine.change_plan.domain_outages import domain_condition
 
 
 def client_downtime(work: ChangePlan) -> str:

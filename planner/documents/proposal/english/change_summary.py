@@ -1,7 +1,5 @@
 """The title, opening and drawings of a proposal for changes to a running cluster."""
 
-from planner.change_plan import ChangePlan, change_plan
-from planner.change_plan.upgrade_summary import method_statement
 from planner.documents.content.blocks import (
     Panels,
     Strong,
@@ -22,6 +20,8 @@ from planner.documents.proposal.english.words import (
 )
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.change_plan import ChangePlan, change_plan
+from planner.engine.change_plan.upgrade_summary import method_statement
 from planner.engine.core.formatting import date
 from planner.engine.core.labels import version_name
 from planner.engine.core.lifecycle import SUPPORT

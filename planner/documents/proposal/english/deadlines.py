@@ -2,9 +2,9 @@
 
 import datetime
 
-from planner.change_plan.deadlines import MissedDeadline
 from planner.documents.proposal.english.words import count_with_noun
 from planner.documents.proposal.proposal import Proposal
+from planner.engine.change_plan.deadlines import MissedDeadline
 from planner.engine.core.formatting import date
 from planner.engine.core.labels import version_name
 from planner.engine.core.lifecycle import SUPPORT

@@ -2,15 +2,15 @@
 
 from collections.abc import Callable, Iterator, Sequence
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.kept_hosts.periods import count_unprotected_vms, joined_periods
-from planner.change_plan.kept_hosts.wording import TEST_RISK
-from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
-from planner.change_plan.new_cluster.controllers import copied_controllers
-from planner.change_plan.work import BuildCluster
 from planner.documents.proposal.dated_work import ClusterWork, OptionWork
 from planner.documents.proposal.english.task_phrases import describe_dates, kept_host_phrase
 from planner.documents.proposal.english.words import count_with_noun, number, vms
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.kept_hosts.periods import count_unprotected_vms, joined_periods
+from planner.engine.change_plan.kept_hosts.wording import TEST_RISK
+from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
+from planner.engine.change_plan.new_cluster.controllers import copied_controllers
+from planner.engine.change_plan.work import BuildCluster
 from planner.engine.core.formatting import and_list, date
 from planner.engine.core.kept_hosts import existing_hosts, kept_hosts, other_nodes
 from planner.engine.core.ownership import added_memory_gib

@@ -3,8 +3,6 @@
 from collections import Counter
 from collections.abc import Iterator
 
-from planner.change_plan import change_plan
-from planner.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.documents.deal.covers import is_priced
 from planner.documents.deal.kinds import WINDOWS_SERVER_CALS
 from planner.engine.analysis.capacity.licenses import windows_guests
@@ -13,6 +11,8 @@ from planner.engine.analysis.capacity.owned_licenses import (
     planned_shortfalls,
     retires_servers,
 )
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
 from planner.engine.core.labels import system_name

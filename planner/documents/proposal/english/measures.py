@@ -2,10 +2,10 @@
 
 from collections.abc import Collection
 
-from planner.change_plan import change_plan
 from planner.documents.proposal.change_effects import ARRAYS, SERVERS
 from planner.documents.proposal.change_scope import Measure, measures
 from planner.documents.proposal.english.words import count_with_noun, number, sentence
+from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import retired_devices
 from planner.engine.core.formatting import and_list
 from planner.engine.core.labels import version_name

@@ -3,13 +3,6 @@
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.deadlines import MissedDeadline
-from planner.change_plan.domain_outages import first_domain_outage
-from planner.change_plan.kept_hosts.wording import TEST_RISK
-from planner.change_plan.leftover_data import LeftoverData
-from planner.change_plan.model import task_numbers
-from planner.change_plan.waits import planned_trials, wait_statements
 from planner.documents.chapters.own_decisions import describe_omission, window_statements
 from planner.documents.proposal.dated_work import deadlines_of
 from planner.documents.proposal.english.change_downtime import client_downtime
@@ -27,6 +20,13 @@ from planner.documents.proposal.fault_outcomes import outcomes_by_kind
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.work_periods import outage_minutes
 from planner.engine.analysis.new_cluster import NEEDS_NEW_CLUSTER, new_cluster_cause
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.deadlines import MissedDeadline
+from planner.engine.change_plan.domain_outages import first_domain_outage
+from planner.engine.change_plan.kept_hosts.wording import TEST_RISK
+from planner.engine.change_plan.leftover_data import LeftoverData
+from planner.engine.change_plan.model import task_numbers
+from planner.engine.change_plan.waits import planned_trials, wait_statements
 from planner.engine.core.formatting import gib, hours
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

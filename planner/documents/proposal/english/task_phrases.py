@@ -3,20 +3,20 @@
 from collections.abc import Iterator
 from datetime import datetime, time, timedelta
 
-from planner.change_plan import ChangePlan, Task
-from planner.change_plan.kept_hosts.work import (
+from planner.documents.content.document import NO_BREAK
+from planner.documents.proposal.english.words import count_with_noun, sentence, vms
+from planner.documents.proposal.work_periods import Tasks, outage_minutes, outages
+from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.kept_hosts.work import (
     EmptyHost,
     EnableCompatibility,
     FailoverTests,
     ReuseHost,
 )
-from planner.change_plan.new_cluster.move_vms import MoveVms
-from planner.change_plan.timetable import date_range
-from planner.change_plan.upgrade_summary import describe_rounds
-from planner.change_plan.work import BuildCluster, Kind, RetireHosts, VisitNode
-from planner.documents.content.document import NO_BREAK
-from planner.documents.proposal.english.words import count_with_noun, sentence, vms
-from planner.documents.proposal.work_periods import Tasks, outage_minutes, outages
+from planner.engine.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.change_plan.timetable import date_range
+from planner.engine.change_plan.upgrade_summary import describe_rounds
+from planner.engine.change_plan.work import BuildCluster, Kind, RetireHosts, VisitNode
 from planner.engine.core.formatting import MONTHS, and_list, clock_time, date, hours
 from planner.engine.core.grouping import by_key
 from planner.engine.core.maintenance_window import WEEKDAYS

@@ -3,9 +3,6 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from planner.change_plan import ChangePlan
-from planner.change_plan.domain_outages import domain_condition
-from planner.change_plan.durations import unattended_minutes
 from planner.documents.proposal.dated_work import OptionWork
 from planner.documents.proposal.english.scope import client_hardware
 from planner.documents.proposal.english.task_phrases import (
@@ -20,6 +17,9 @@ from planner.documents.proposal.english.work_exclusions import work_of_others
 from planner.documents.proposal.proposal import Proposal
 from planner.documents.proposal.visits import after_hours_days, visits_for
 from planner.documents.proposal.work_periods import Tasks, outages, work_periods
+from planner.engine.change_plan import ChangePlan
+from planner.engine.change_plan.domain_outages import domain_condition
+from planner.engine.change_plan.durations import unattended_minutes
 from planner.engine.core.formatting import and_list, date
 from planner.engine.offers.prices import sums
 from planner.engine.offers.published import OfferedIssue, OfferedPeriod, WorkOverview

@@ -1,8 +1,0 @@
-"""Turns a baseline and its plan into ordered tasks, and checks the cluster during each of them."""
-
-from planner.change_plan.dating import dated_clusters, dated_tasks
-from planner.change_plan.model import ChangePlan, Task
-from planner.change_plan.planning import change_plan
-from planner.engine.core.project_dates import ProjectDates
-
-__all__ = ["ChangePlan", "ProjectDates", "Task", "change_plan", "dated_clusters", "dated_tasks"]
