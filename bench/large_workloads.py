@@ -25,7 +25,7 @@ from statistics import median
 
 from bench.limits import Pages
 from bench.vm_import import build_rvtools_workbook, seconds
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 
 CHECKOUT = Path(__file__).resolve().parent.parent
 IMPORTED_VMS = 4900

@@ -15,13 +15,13 @@ from multiprocessing import get_context
 from typing import Any
 
 from bench.memory import in_memory
-from planner.designer.quick_start import quick_start
 from planner.engine.core.limits import (
     MAX_PRINT_VIEW_VMS,
     MAX_PRINT_VIEW_VOLUMES,
     MAX_VMS,
     MAX_VOLUMES,
 )
+from planner.engine.designer.quick_start import quick_start
 
 MEMORY_BYTES = 2**30
 MAX_FACTOR = 12  # for ten times the workload, with an allowance for noise

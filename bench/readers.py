@@ -9,10 +9,10 @@ import sys
 import time
 from contextlib import suppress
 
-from planner.designer.questions.answer_file import read_answers
-from planner.designer.questions.question import AnswersError
 from planner.engine.core import quantities
 from planner.engine.core.money import read_cents
+from planner.engine.designer.questions.answer_file import read_answers
+from planner.engine.designer.questions.question import AnswersError
 
 MAX_CPU_SECONDS = 0.25
 MAX_LENGTH = 4096  # of the wizard's longest field

@@ -11,8 +11,8 @@ from collections import Counter
 from dataclasses import replace
 from statistics import median
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.plan import Plan
+from planner.engine.designer.quick_start import quick_start
 from planner.recommendation import recommend
 from tests.recommendation.designs import faults
 from tests.support.clusters import any_cluster

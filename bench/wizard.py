@@ -23,11 +23,11 @@ from statistics import median, quantiles
 from typing import Any
 
 from bench.serving import Browser, Service, installation
-from planner.designer.answering import answers_of, change_answers, derive
-from planner.designer.questions.answers import default_answers
-from planner.designer.stages.vms import vm_row
 from planner.engine.core.baseline import start_change
 from planner.engine.core.plan import Plan
+from planner.engine.designer.answering import answers_of, change_answers, derive
+from planner.engine.designer.questions.answers import default_answers
+from planner.engine.designer.stages.vms import vm_row
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import Vm
 from planner.engine.sizing.vms import imported_plan

@@ -96,8 +96,8 @@ def changes(
     No task is scheduled before ``date`` (default: today), unless the plan's earliest date is.
     """
     # These load the designer, the prices and the analysis.
-    from planner.designer.change_request import read_request
     from planner.engine.change_plan.overview import change_overview
+    from planner.engine.designer.change_request import read_request
     from planner.recommendation.requested_change import plan_request
 
     plan = require_plan(plan)

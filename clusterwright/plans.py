@@ -23,9 +23,9 @@ def quick_start(answers: Mapping[str, Any], folder: FilePath | None = None) -> P
     ``"vms": "file:export.xlsx"`` reads a VM export from ``folder``. If ``folder`` is not given, no
     file is read. If the import assumed, changed or skipped anything, a ``UserWarning`` lists it.
     """
-    from planner.designer.questions.answer_file import ANSWERS  # loads the designer
-    from planner.designer.questions.question import AnswersError
-    from planner.designer.quick_start import quick_start as design
+    from planner.engine.designer.questions.answer_file import ANSWERS  # loads the designer
+    from planner.engine.designer.questions.question import AnswersError
+    from planner.engine.designer.quick_start import quick_start as design
 
     require_mapping("answers", answers)
     path = None if folder is None else path_of(folder, "folder")

@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import Any
 
 from clusterwright import quick_start
-from planner.designer.answering import answers_of, change_answers
 from planner.engine import plan_json
 from planner.engine.core.plan import Plan
+from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.offers import offer_json
 from planner.engine.offers.schema import Price

@@ -8,10 +8,10 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from planner.designer.change_request import ChangeRequest
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.core.paths import Names
 from planner.engine.core.plan import Plan
+from planner.engine.designer.change_request import ChangeRequest
 from planner.engine.offers.purchases import Purchase
 from planner.engine.rules import Finding
 

@@ -5,8 +5,6 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.designer.change_request import ChangeRequest, apply_request
-from planner.designer.design import as_entered
 from planner.engine.analysis.network_layout.proposed_addresses import (
     with_addresses,
     without_new_conflicts,
@@ -20,6 +18,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.purchase_marking import with_upgrades_marked
 from planner.engine.core.references import reference_faults
 from planner.engine.core.value_changes import changes
+from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.design import as_entered
 from planner.engine.offers.licenses import single_licenses
 from planner.engine.plan_json import MAX_NUMBER
 from planner.engine.schema import Interface

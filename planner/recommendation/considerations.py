@@ -7,7 +7,6 @@ cluster would, and is shown before them.
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
-from planner.designer.port_layout import FAST_GBPS
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.core.formatting import gbps, pluralize
 from planner.engine.core.grouping import by_key
@@ -15,6 +14,7 @@ from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.labels import version_name
 from planner.engine.core.ownership import added_cards, with_ownership
 from planner.engine.core.plan import VERSIONS, Plan, at_least
+from planner.engine.designer.port_layout import FAST_GBPS
 from planner.engine.rules import Finding, Level, Report
 from planner.engine.rules.checks.operations.transfer import is_running_pair
 from planner.recommendation.costs import is_datacenter_cheaper

@@ -3,9 +3,9 @@
 from collections.abc import Callable, Collection, Sequence
 from typing import NamedTuple
 
-from planner.designer.change_request import ChangeRequest
-from planner.designer.planned_changes import begin_change
 from planner.engine.core.plan import Plan
+from planner.engine.designer.change_request import ChangeRequest
+from planner.engine.designer.planned_changes import begin_change
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.completion import design_request, with_upgrade_planned
 from planner.recommendation.result import Recommendation

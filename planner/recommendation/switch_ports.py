@@ -6,13 +6,13 @@ The changes are made one node at a time, so a port that they will free may still
 from collections import defaultdict
 from dataclasses import replace
 
-from planner.designer.assumptions import assume_changes
-from planner.designer.port_patterns import PORTS
 from planner.engine.analysis.connections.cabled_ports import cabled_ports
 from planner.engine.analysis.connections.port_numbers import ports_by_switch, with_port_numbers
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts, parts_at
 from planner.engine.core.plan import Plan
+from planner.engine.designer.assumptions import assume_changes
+from planner.engine.designer.port_patterns import PORTS
 from planner.engine.schema import ArrayPort, Hba, Nic
 
 Port = Nic | Hba | ArrayPort

@@ -2,11 +2,11 @@
 
 from dataclasses import replace
 
-from planner.designer.edit import Edit
-from planner.designer.new_servers import is_node_count_free
-from planner.designer.node_copies import with_node_count
-from planner.designer.stages.servers import size_nodes
 from planner.engine.core.formatting import gib
+from planner.engine.designer.edit import Edit
+from planner.engine.designer.new_servers import is_node_count_free
+from planner.engine.designer.node_copies import with_node_count
+from planner.engine.designer.stages.servers import size_nodes
 from planner.engine.sizing.node_size import USUAL_NODES
 from planner.recommendation.change import RecommendedChange
 from planner.recommendation.costs import cost

@@ -6,17 +6,17 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from planner.designer.answering import answers_of, change_answers, first_design
-from planner.designer.host_nodes import ANY_NODE
-from planner.designer.questions.cards import NodeCards, cards_of
-from planner.designer.questions.kept_switches import switch_group
-from planner.designer.questions.question import AnswersError
 from planner.engine.core.baseline import devices
 from planner.engine.core.grouping import common
 from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
 from planner.engine.core.ownership import added_memory_gib, existing_array, existing_server
 from planner.engine.core.paths import change_part, path, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.designer.answering import answers_of, change_answers, first_design
+from planner.engine.designer.host_nodes import ANY_NODE
+from planner.engine.designer.questions.cards import NodeCards, cards_of
+from planner.engine.designer.questions.kept_switches import switch_group
+from planner.engine.designer.questions.question import AnswersError
 from planner.engine.schema import Node
 
 ARRAY_ANSWERS = (

@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import in_both_modes, sign_in
 from tests.browser.walk import open_more

@@ -6,7 +6,7 @@ import docx
 import pypdf
 import pytest
 
-from planner.designer.answering import derive
+from planner.engine.designer.answering import derive
 from planner.models import Plan as PlanRow
 from planner.services import worker
 from planner.services.plans.saving import create_plan

@@ -2,7 +2,7 @@
 
 from django.urls import reverse
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import sign_in
 from tests.browser.walk import press

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from playwright.sync_api import expect
 
-from planner.designer.answering import derive
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.answering import derive
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Vm
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan

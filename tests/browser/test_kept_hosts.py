@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, sign_in
 

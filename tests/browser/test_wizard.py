@@ -4,9 +4,9 @@ import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
-from planner.designer.answering import answers_of, derive
-from planner.designer.questions.answers import default_answers
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.answering import answers_of, derive
+from planner.engine.designer.questions.answers import default_answers
+from planner.engine.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot

@@ -4,8 +4,8 @@ import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
-from planner.designer.answering import derive
-from planner.designer.questions.answers import default_answers
+from planner.engine.designer.answering import derive
+from planner.engine.designer.questions.answers import default_answers
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import sign_in
 from tests.browser.walk import next_button, press

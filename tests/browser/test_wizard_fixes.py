@@ -7,7 +7,7 @@ from itertools import product
 import pytest
 from playwright.sync_api import expect
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import RULES, check
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.network_atc import with_network_atc
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Interface
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import read

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from tests.build.kits import ANSWERS
 from tests.build.test_kits import left_the_plan
 

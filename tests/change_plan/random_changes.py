@@ -2,16 +2,16 @@
 
 from dataclasses import replace
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.questions.addresses import Numbering
-from planner.designer.questions.backup import SuppliedBackup
-from planner.designer.questions.cards import Card, NodeCards, added_card
-from planner.designer.questions.certification import Lookup
-from planner.designer.questions.pool import Cache
-from planner.designer.questions.question import AnswersError
-from planner.designer.questions.servers import Server
-from planner.designer.questions.volumes import VolumeRow
 from planner.engine.core.baseline import start_change
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.questions.addresses import Numbering
+from planner.engine.designer.questions.backup import SuppliedBackup
+from planner.engine.designer.questions.cards import Card, NodeCards, added_card
+from planner.engine.designer.questions.certification import Lookup
+from planner.engine.designer.questions.pool import Cache
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.questions.servers import Server
+from planner.engine.designer.questions.volumes import VolumeRow
 from planner.engine.schema import Certification, OwnedLicenses, Software
 from tests.support.clusters import any_cluster, seeded
 from tests.support.usual_changes import available_changes

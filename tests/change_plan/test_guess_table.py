@@ -6,19 +6,19 @@ from functools import cache
 import pytest
 
 from clusterwright import quick_start
-from planner.designer.change_request import ChangeRequest, apply_request
-from planner.designer.planned_changes import (
+from planner.engine.change_plan import change_plan, guesses
+from planner.engine.change_plan.guesses import FACT_BY_KEY, FACTS, open_guesses
+from planner.engine.core.baseline import start_change
+from planner.engine.core.paths import check_pattern, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.planned_changes import (
     ChangeError,
     add_node,
     replace_array,
     replace_servers,
     upgrade_windows,
 )
-from planner.engine.change_plan import change_plan, guesses
-from planner.engine.change_plan.guesses import FACT_BY_KEY, FACTS, open_guesses
-from planner.engine.core.baseline import start_change
-from planner.engine.core.paths import check_pattern, with_value
-from planner.engine.core.plan import Plan
 from planner.engine.offers.purchases import purchases
 from planner.recommendation import recommend
 from planner.web.wizard.steps import STEPS

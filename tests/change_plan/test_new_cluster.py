@@ -6,8 +6,6 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.change_request import ChangeRequest, apply_request
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
@@ -18,6 +16,8 @@ from planner.engine.change_plan.states import edited
 from planner.engine.change_plan.waits import planned_trials
 from planner.engine.core.paths import with_value
 from planner.engine.core.vms import total_load
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.schema import MaintenanceWindow, OwnWork
 from tests.change_plan.second_opinion import objections

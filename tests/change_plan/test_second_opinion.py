@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.questions.answers import QUESTIONS
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
+from planner.engine.designer.questions.answers import QUESTIONS
 from tests.change_plan.random_changes import other_values, random_change
 from tests.change_plan.second_opinion import objections
 from tests.change_plan.test_tasks import more_memory, sound

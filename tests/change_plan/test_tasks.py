@@ -4,14 +4,6 @@ from pathlib import Path
 
 import pytest
 
-from planner.designer.planned_changes import (
-    ChangeError,
-    add_node,
-    replace_array,
-    replace_servers,
-    replace_switches,
-    upgrade_windows,
-)
 from planner.engine.analysis.connections.storage_paths import array_cables, paths_to
 from planner.engine.analysis.spare_lun import unused_lun
 from planner.engine.change_plan import change_plan
@@ -19,6 +11,14 @@ from planner.engine.change_plan.durations import MINUTES
 from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.paths import with_value
+from planner.engine.designer.planned_changes import (
+    ChangeError,
+    add_node,
+    replace_array,
+    replace_servers,
+    replace_switches,
+    upgrade_windows,
+)
 from planner.recommendation import recommend
 from tests.change_plan.invariants import assert_sound
 from tests.change_plan.second_opinion import objections

@@ -36,7 +36,7 @@ def test_check_imports_only_the_rules():
     assert "planner.engine.rules" in modules
     assert not modules & {
         "django",
-        "planner.designer",
+        "planner.engine.designer",
         "planner.engine.change_plan",
         "planner.engine.offers",
     }

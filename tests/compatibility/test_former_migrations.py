@@ -16,11 +16,11 @@ from django.core import serializers
 from django.core.management.color import no_style
 from django.db import connection
 
-from planner.designer.quick_start import quick_start
 from planner.engine import plan_json
 from planner.engine.change_plan import dated_tasks
 from planner.engine.change_plan.new_cluster.wave_editing import with_vms_moved
 from planner.engine.core.paths import change_part
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.prices import total
 from planner.engine.offers.schedule import calendar
 from planner.engine.schema import Application, MaintenanceWindow, MigrationChoices

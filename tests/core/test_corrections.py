@@ -6,7 +6,6 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.designer.planned_changes import add_node, replace_array, replace_servers
 from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
 from planner.engine.core.assumptions import confirm_edited, follow_assumed
@@ -16,6 +15,7 @@ from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.rename_detection import apply_renames
 from planner.engine.core.renaming import rename_nics
 from planner.engine.core.stored_baseline import cluster_description, starts_from
+from planner.engine.designer.planned_changes import add_node, replace_array, replace_servers
 from planner.engine.offers.purchases import purchases
 from tests.support.running import running_cluster
 

@@ -4,9 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.design import design
-from planner.designer.questions.identity import with_renamed_nodes
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.core.assumptions import confirm_edited, is_assumed
 from planner.engine.core.baseline import renamed_baseline, start_change
@@ -15,6 +12,9 @@ from planner.engine.core.far_ends import rename_far_ends
 from planner.engine.core.paths import replace_at
 from planner.engine.core.rename_detection import apply_renames
 from planner.engine.core.renaming import rename_nics
+from planner.engine.designer.design import design
+from planner.engine.designer.questions.identity import with_renamed_nodes
+from planner.engine.designer.quick_start import quick_start
 
 FAR_END = ("nodes", 0, "nics", 2, "switch_port")
 

@@ -2,10 +2,10 @@ import json
 
 import pytest
 
-from planner.designer.answering import derive
-from planner.designer.questions.answer_file import read_answers
-from planner.designer.questions.answers import default_answers
-from planner.designer.questions.question import AnswersError
+from planner.engine.designer.answering import derive
+from planner.engine.designer.questions.answer_file import read_answers
+from planner.engine.designer.questions.answers import default_answers
+from planner.engine.designer.questions.question import AnswersError
 from tests.sizing.answer_sets import DATA, SETS
 
 ANSWERS = SETS["2022-known-server"]["answers"]

@@ -3,10 +3,10 @@
 import pytest
 
 from clusterwright import quick_start
-from planner.designer.answered_facts import split_answers
-from planner.designer.planned_changes import add_node, replace_servers, upgrade_windows
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, path
+from planner.engine.designer.answered_facts import split_answers
+from planner.engine.designer.planned_changes import add_node, replace_servers, upgrade_windows
 
 
 def rename_node(today):

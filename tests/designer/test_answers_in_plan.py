@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import answers_of, derive
-from planner.designer.questions.answers import default_answers
-from planner.designer.stages.vms import vm_row
 from planner.engine import plan_json
 from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.designer.answering import answers_of, derive
+from planner.engine.designer.questions.answers import default_answers
+from planner.engine.designer.stages.vms import vm_row
 from tests.sizing import answer_sets
 from tests.support.builders import EXAMPLES
 

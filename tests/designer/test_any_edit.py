@@ -10,16 +10,6 @@ from typing import NamedTuple
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers, replaces_entered_values
-from planner.designer.design import as_entered, design
-from planner.designer.followed import describe_followed
-from planner.designer.port_patterns import WIRING
-from planner.designer.port_traffic import fits_one_table
-from planner.designer.questions.cards import Card
-from planner.designer.questions.room_limits import storage_obstacle
-from planner.designer.quick_start import quick_start
-from planner.designer.stages.storage import storage_types
-from planner.designer.stages.vms import vm_row
 from planner.engine import plan_json
 from planner.engine.core.assumptions import (
     assumed_fields,
@@ -33,6 +23,16 @@ from planner.engine.core.paths import map_parts, path, replace_at, values_at, wi
 from planner.engine.core.plan import Plan
 from planner.engine.core.renaming import without_broken_references
 from planner.engine.core.value_changes import changes
+from planner.engine.designer.answering import answers_of, change_answers, replaces_entered_values
+from planner.engine.designer.design import as_entered, design
+from planner.engine.designer.followed import describe_followed
+from planner.engine.designer.port_patterns import WIRING
+from planner.engine.designer.port_traffic import fits_one_table
+from planner.engine.designer.questions.cards import Card
+from planner.engine.designer.questions.room_limits import storage_obstacle
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.stages.storage import storage_types
+from planner.engine.designer.stages.vms import vm_row
 from planner.models import Plan as PlanRow, Project
 from planner.services.import_vms import save_import
 from planner.services.plans.designing import held_back

@@ -5,19 +5,19 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers, derive
-from planner.designer.design import STAGES
-from planner.designer.edit import Edit
-from planner.designer.questions.cards import Card
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import quick_start
-from planner.designer.stage import run_stages
-from planner.designer.stages.vms import vm_row
 from planner.engine import plan_json
 from planner.engine.core.assumptions import assumed_places, confirm, confirm_edited
 from planner.engine.core.references import reference_faults
 from planner.engine.core.renaming import rename_own_nics, rename_references
 from planner.engine.core.vms import volumes_of
+from planner.engine.designer.answering import answers_of, change_answers, derive
+from planner.engine.designer.design import STAGES
+from planner.engine.designer.edit import Edit
+from planner.engine.designer.questions.cards import Card
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.stage import run_stages
+from planner.engine.designer.stages.vms import vm_row
 from planner.engine.rules import Level, check
 from planner.engine.schema import Certification
 from tests.sizing import answer_sets

@@ -5,11 +5,6 @@ from dataclasses import replace
 import pytest
 
 from clusterwright import quick_start
-from planner.designer.answering import answers_of
-from planner.designer.planned_changes import replace_array
-from planner.designer.questions.volumes import VolumeRow
-from planner.designer.stages.storage import shared_volumes
-from planner.designer.stages.vms import vm_row
 from planner.documents.build_steps.plan_terms import disk_name
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import existing_device, start_change
@@ -17,6 +12,11 @@ from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.faults import ArgumentError
 from planner.engine.core.guessed_hardware import guessed_volumes
 from planner.engine.core.vms import disks_by_volume, volumes_of
+from planner.engine.designer.answering import answers_of
+from planner.engine.designer.planned_changes import replace_array
+from planner.engine.designer.questions.volumes import VolumeRow
+from planner.engine.designer.stages.storage import shared_volumes
+from planner.engine.designer.stages.vms import vm_row
 from planner.engine.plan_json import dumps, loads
 from planner.engine.rules import check
 from planner.recommendation import recommend

@@ -5,16 +5,16 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers, replaces_entered_values
-from planner.designer.design import as_entered, design
-from planner.designer.port_traffic import ports_of
-from planner.designer.questions.answer_file import ANSWERS, read_answers
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import quick_start
-from planner.designer.stages.vms import vm_row
 from planner.engine.core.plan import Plan
 from planner.engine.core.renaming import without_broken_references
 from planner.engine.core.value_changes import changes
+from planner.engine.designer.answering import answers_of, change_answers, replaces_entered_values
+from planner.engine.designer.design import as_entered, design
+from planner.engine.designer.port_traffic import ports_of
+from planner.engine.designer.questions.answer_file import ANSWERS, read_answers
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.stages.vms import vm_row
 from planner.engine.rules import check
 from tests.support.builders import example
 

@@ -4,11 +4,11 @@ from functools import cache
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.corrected_changes import with_corrected_hardware
-from planner.designer.planned_changes import add_node, replace_array, replace_servers
-from planner.designer.stages.vms import vm_row
 from planner.engine.core.corrections import apply_corrections
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.corrected_changes import with_corrected_hardware
+from planner.engine.designer.planned_changes import add_node, replace_array, replace_servers
+from planner.engine.designer.stages.vms import vm_row
 from tests.support.running import running_cluster
 
 CORRECTIONS = {

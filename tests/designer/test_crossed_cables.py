@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import map_parts
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.quick_start import quick_start
 
 ANSWERS = {"nodes": 2, "vms": "10 x 2/8/100", "storage": "Fibre Channel", "nics": "4 x 10"}
 

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import derive
-from planner.designer.assumptions import with_current_reasons
-from planner.designer.current_reasons import CONDITIONS, current_reason
-from planner.designer.decision_reasons import DECISION_TEXTS
-from planner.designer.reasons import REASONS, SAN_KEPT
-from planner.designer.topics import assumed_topics
 from planner.engine import plan_json
+from planner.engine.designer.answering import derive
+from planner.engine.designer.assumptions import with_current_reasons
+from planner.engine.designer.current_reasons import CONDITIONS, current_reason
+from planner.engine.designer.decision_reasons import DECISION_TEXTS
+from planner.engine.designer.reasons import REASONS, SAN_KEPT
+from planner.engine.designer.topics import assumed_topics
 from planner.engine.former_wording.reasons import SENTENCES
 from planner.engine.schema import Assumption
 from tests.sizing.answer_sets import THREE_NODES

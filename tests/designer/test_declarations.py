@@ -1,13 +1,13 @@
 """The patterns and answer names in the designer's tables are strings, so check their spelling."""
 
-from planner.designer.decision_reasons import DECISIONS
-from planner.designer.followed import FIGURES
-from planner.designer.questions.answers import QUESTIONS
-from planner.designer.reasons import REASONS
-from planner.designer.shared_workload import SHARED_PATTERNS
-from planner.designer.topics import TOPICS
 from planner.engine.core.paths import check_pattern, is_value_pattern
 from planner.engine.core.plan import Plan
+from planner.engine.designer.decision_reasons import DECISIONS
+from planner.engine.designer.followed import FIGURES
+from planner.engine.designer.questions.answers import QUESTIONS
+from planner.engine.designer.reasons import REASONS
+from planner.engine.designer.shared_workload import SHARED_PATTERNS
+from planner.engine.designer.topics import TOPICS
 
 
 def test_questions_name_existing_values():

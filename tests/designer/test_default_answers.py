@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers, default_plan, derive
-from planner.designer.questions.answers import default_answers
-from planner.designer.stages.storage import storage_types
-from planner.designer.stages.vms import vm_row
-from planner.designer.topics import assumed_topics
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.plan import VERSIONS
+from planner.engine.designer.answering import answers_of, change_answers, default_plan, derive
+from planner.engine.designer.questions.answers import default_answers
+from planner.engine.designer.stages.storage import storage_types
+from planner.engine.designer.stages.vms import vm_row
+from planner.engine.designer.topics import assumed_topics
 from planner.engine.rules import check
 from planner.engine.rules.team_policy import NO_POLICY, TeamPolicy
 from planner.engine.schema import Vm, VmDisk, VmNic

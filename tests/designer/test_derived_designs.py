@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers, derive
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.core.assumptions import assumed_places, confirm_edited
 from planner.engine.core.vms import volumes_of
+from planner.engine.designer.answering import answers_of, change_answers, derive
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import Level, check
 from planner.engine.schema import Vm, VmDisk
 from planner.engine.sizing.licenses import licenses_by_placement

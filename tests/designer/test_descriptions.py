@@ -5,14 +5,14 @@ from random import Random
 
 import pytest
 
-from planner.designer.answering import answers_of
-from planner.designer.questions.answer_file import read_answers
-from planner.designer.questions.answers import default_answers
-from planner.designer.questions.cards import Card
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import derive_with_warnings, quick_start
 from planner.engine.core.known_hardware.processors import find_processor
 from planner.engine.core.quantities import GIB_PER_TB
+from planner.engine.designer.answering import answers_of
+from planner.engine.designer.questions.answer_file import read_answers
+from planner.engine.designer.questions.answers import default_answers
+from planner.engine.designer.questions.cards import Card
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import derive_with_warnings, quick_start
 from planner.engine.rules import check
 
 SERVERS = """DL380 Gen11, HPE ProLiant DL360 Gen10 Plus, HPE DL385 Gen10 Plus v2, HP DL380p G8,

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.assumptions import with_entered
-from planner.designer.new_volumes import successor_sizes
-from planner.designer.questions.volumes import volume_rows
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part
 from planner.engine.core.vms import disks_by_volume
+from planner.engine.designer.assumptions import with_entered
+from planner.engine.designer.new_volumes import successor_sizes
+from planner.engine.designer.questions.volumes import volume_rows
 from planner.engine.rules import Level, check
 from planner.recommendation import recommend
 from planner.web.wizard.storage import StorageForm

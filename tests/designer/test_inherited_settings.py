@@ -2,10 +2,10 @@
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.planned_changes import replace_servers
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.planned_changes import replace_servers
 from tests.support.running import running_cluster
 
 

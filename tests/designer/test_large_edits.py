@@ -3,15 +3,15 @@
 from dataclasses import replace
 from unittest.mock import patch
 
-from planner.designer import followed
-from planner.designer.design import as_entered, design
-from planner.designer.quick_start import quick_start
-from planner.designer.stages.vms import vm_row
 from planner.documents.proposal import failures
 from planner.documents.proposal.failure_lines import failure_lines
 from planner.engine.analysis.capacity import license_needs
 from planner.engine.core.grouping import by_key
 from planner.engine.core.value_changes import changes, changes_at
+from planner.engine.designer import followed
+from planner.engine.designer.design import as_entered, design
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.stages.vms import vm_row
 from planner.engine.offers import licenses
 
 

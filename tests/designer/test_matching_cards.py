@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.designer.change_request import ChangeRequest
-from planner.designer.planned_changes import upgrade_windows
 from planner.documents.proposal.change_scope import Measure, measures
+from planner.engine.designer.change_request import ChangeRequest
+from planner.engine.designer.planned_changes import upgrade_windows
 from planner.recommendation import recommend
 from planner.recommendation.requested_change import plan_request
 from tests.documents.change_steps.changes import sound

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.port_layout import FAST_GBPS
-from planner.designer.port_traffic import ports_of
-from planner.designer.questions.cards import Card
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import map_parts
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.port_layout import FAST_GBPS
+from planner.engine.designer.port_traffic import ports_of
+from planner.engine.designer.questions.cards import Card
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import Level, check
 from planner.engine.rules.report import FAULTS
 from tests.recommendation.designs import faults

@@ -4,25 +4,25 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.design import as_entered, design
-from planner.designer.planned_changes import (
-    ChangeError,
-    add_node,
-    replace_array,
-    replace_servers,
-    upgrade_windows,
-)
-from planner.designer.port_traffic import storage_nics
-from planner.designer.quick_start import quick_start
-from planner.designer.stages.servers import memory_fits, vcpus_fit
-from planner.designer.stages.vms import vm_row
 from planner.engine import plan_json
 from planner.engine.analysis.connections.port_numbers import ports_by_switch
 from planner.engine.analysis.new_cluster import is_new_cluster
 from planner.engine.core.baseline import devices, existing_device, retired_devices, start_change
 from planner.engine.core.paths import PartIndex, replace_at, with_value
 from planner.engine.core.value_changes import changes
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.design import as_entered, design
+from planner.engine.designer.planned_changes import (
+    ChangeError,
+    add_node,
+    replace_array,
+    replace_servers,
+    upgrade_windows,
+)
+from planner.engine.designer.port_traffic import storage_nics
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.stages.servers import memory_fits, vcpus_fit
+from planner.engine.designer.stages.vms import vm_row
 from planner.engine.importers.cluster_report.as_read import new_plan
 from planner.engine.rules import Level, check
 from tests.support.builders import example

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
 from planner.engine.core.baseline import start_change
+from planner.engine.designer.answering import answers_of, change_answers
 from planner.recommendation import recommend
 from tests.documents.change_steps.changes import sound
 

@@ -2,18 +2,18 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import derive
-from planner.designer.questions.answers import default_answers
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import quick_start
-from planner.designer.reasons import REASONS
-from planner.designer.stages.vms import vm_row
 from planner.engine import plan_json
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.paths import path
 from planner.engine.core.value_changes import changes
 from planner.engine.core.vms import volumes_of
+from planner.engine.designer.answering import derive
+from planner.engine.designer.questions.answers import default_answers
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.reasons import REASONS
+from planner.engine.designer.stages.vms import vm_row
 from planner.engine.rules import check
 from planner.engine.schema import Vm, VmNic
 from tests.sizing.answer_sets import SETS, THREE_NODES, answers_of

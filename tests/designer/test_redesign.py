@@ -4,16 +4,16 @@ from dataclasses import asdict, replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers, with_design
-from planner.designer.port_traffic import ports_of
-from planner.designer.questions.cards import added_card
-from planner.designer.stages.vms import vm_row
 from planner.engine import plan_json
 from planner.engine.analysis.network_layout.cables import is_cabled_directly, port_groups
 from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.paths import replace_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.value_changes import changes
+from planner.engine.designer.answering import answers_of, change_answers, with_design
+from planner.engine.designer.port_traffic import ports_of
+from planner.engine.designer.questions.cards import added_card
+from planner.engine.designer.stages.vms import vm_row
 from planner.engine.rules import Level, check
 from planner.engine.schema import Vm, VmDisk, VmNic
 from tests.designs import DESIGNS

@@ -2,14 +2,14 @@
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import quick_start
-from planner.designer.stages.vms import vm_row
-from planner.designer.topics import assumed_topics
 from planner.engine.core.baseline import devices, start_change
 from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.paths import values_at
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.stages.vms import vm_row
+from planner.engine.designer.topics import assumed_topics
 from planner.engine.rules import Level, check
 from tests.support.running import running_cluster
 

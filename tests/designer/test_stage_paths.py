@@ -10,14 +10,14 @@ from pathlib import Path
 
 import pytest
 
-from planner import designer
-from planner.designer.edit import Edit
-from planner.designer.questions.answers import QUESTIONS
-from planner.designer.quick_start import quick_start
-from planner.designer.stage import stage
+from planner.engine import designer
 from planner.engine.core.paths import PatternError, check_pattern
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import shape_of
+from planner.engine.designer.edit import Edit
+from planner.engine.designer.questions.answers import QUESTIONS
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.stage import stage
 
 MODULES = sorted(Path(designer.__file__).parent.rglob("*.py"))
 PATTERN = re.compile(r"[a-z_]+(/[a-z][a-z0-9_]*|/\*)+")

@@ -4,17 +4,17 @@ from dataclasses import fields, replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers, derive, suggest_again
-from planner.designer.generic_names import is_generic
-from planner.designer.questions.answers import default_answers
-from planner.designer.quick_start import quick_start
-from planner.designer.stages.vms import vm_row
-from planner.designer.standard_design import KEPT, standard_design
 from planner.engine import plan_json, schema
 from planner.engine.core.paths import parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.standby import standby_ports
 from planner.engine.core.value_changes import changes
+from planner.engine.designer.answering import answers_of, change_answers, derive, suggest_again
+from planner.engine.designer.generic_names import is_generic
+from planner.engine.designer.questions.answers import default_answers
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.stages.vms import vm_row
+from planner.engine.designer.standard_design import KEPT, standard_design
 from planner.engine.rules import check
 from planner.engine.schema import Client
 from planner.engine.schema.field_info import fields_with

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer import topic_values as values
-from planner.designer.reasons import REASONS
-from planner.designer.running_cluster import OWNED_FIELDS
-from planner.designer.topics import TOPICS, assumed_topics, topic_of
 from planner.engine import plan_json
 from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.designer import topic_values as values
+from planner.engine.designer.reasons import REASONS
+from planner.engine.designer.running_cluster import OWNED_FIELDS
+from planner.engine.designer.topics import TOPICS, assumed_topics, topic_of
 from planner.engine.schema import Assumption, Cluster, Mpio, Quorum, Storage, Witness
 from tests.support.builders import (
     EXAMPLES,

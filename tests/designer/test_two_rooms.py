@@ -4,16 +4,16 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.assumptions import with_entered
-from planner.designer.design import as_entered, design
-from planner.designer.questions.question import AnswersError
-from planner.designer.questions.rooms import UNNAMED
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.failures import simulate_failure
 from planner.engine.analysis.failures.components import Component
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.assumptions import with_entered
+from planner.engine.designer.design import as_entered, design
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.questions.rooms import UNNAMED
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.rules.report import FAULTS
 from tests.support.usual_changes import available_changes

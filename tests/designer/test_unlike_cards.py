@@ -2,16 +2,16 @@
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.planned_changes import add_node
-from planner.designer.port_traffic import fits_one_table
-from planner.designer.questions.cards import Card, NodeCards
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import quick_start
 from planner.engine import plan_json
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.paths import replace_at
 from planner.engine.core.renaming import rename_own_nics
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.port_traffic import fits_one_table
+from planner.engine.designer.questions.cards import Card, NodeCards
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import Level, check
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.running import running_cluster

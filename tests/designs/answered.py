@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 
 FOLDER = Path(__file__).parents[1] / "designer" / "designs"
 ANSWERED = sorted(file.stem for file in FOLDER.glob("*.json"))

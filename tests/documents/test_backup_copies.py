@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.designer.questions.backup import SuppliedBackup
 from planner.documents.build_steps.data_file import plan_data
 from planner.documents.deal import deal
 from planner.documents.proposal.build_days import build_minutes
@@ -16,6 +15,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.faults import InputError
 from planner.engine.core.vms import total_load
+from planner.engine.designer.questions.backup import SuppliedBackup
 from planner.engine.schema import OtherServer
 from planner.services.plans.saving import create_plan
 from planner.web.order.goods import describe_goods

@@ -10,7 +10,6 @@ import pytest
 from PIL import ImageChops
 
 from bench.plans import plan_of
-from planner.designer.quick_start import quick_start
 from planner.documents.build_plan import annex, build_plan
 from planner.documents.build_progress import Task
 from planner.documents.build_steps import steps
@@ -23,6 +22,7 @@ from planner.documents.content.lean import lean
 from planner.documents.html import document_html
 from planner.documents.optional_chapters import CHAPTERS
 from planner.documents.prerequisites import prerequisites
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.schema import Operations, Requirement
 from tests.documents.conftest import DESIGNS, INFO, ISSUED, RARELY_PRINTED, example, html_of

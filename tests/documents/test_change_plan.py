@@ -9,7 +9,6 @@ import pytest
 from openpyxl import load_workbook
 from pypdf import PdfReader
 
-from planner.designer.planned_changes import add_node, upgrade_windows
 from planner.documents.build_plan import annex
 from planner.documents.build_progress import build_state, step_progress
 from planner.documents.build_zip import pack
@@ -28,6 +27,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.designer.planned_changes import add_node, upgrade_windows
 from planner.engine.diagrams.cluster.labels import SPEC
 from planner.engine.rules import check
 from tests.documents.change_steps.changes import CHANGES, change, sound

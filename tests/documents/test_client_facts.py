@@ -2,9 +2,6 @@
 
 from dataclasses import replace
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.planned_changes import add_node, replace_array
-from planner.designer.questions.volumes import VolumeRow
 from planner.documents.build_steps.guesses import Guess
 from planner.documents.change_chapters import team_values
 from planner.documents.change_steps.blanks import with_guesses
@@ -15,6 +12,9 @@ from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.vms import AVERAGE_VM_NAMES
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.planned_changes import add_node, replace_array
+from planner.engine.designer.questions.volumes import VolumeRow
 from planner.engine.rules import RULES
 from planner.engine.schema import Observation
 from planner.recommendation import recommend

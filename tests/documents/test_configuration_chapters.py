@@ -3,7 +3,6 @@
 import re
 from dataclasses import replace
 
-from planner.designer.quick_start import quick_start
 from planner.documents.chapters.iscsi_sessions import expected_paths
 from planner.documents.chapters.nodes import nodes
 from planner.documents.chapters.settings import settings
@@ -13,6 +12,7 @@ from planner.documents.chapters.wiring import wiring
 from planner.documents.content.blocks import Figure, Heading, Table, TableCell
 from planner.documents.content.lean import fit_columns, lean
 from planner.engine.analysis.network_atc import intents
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.diagrams.text import ELLIPSIS
 from tests.documents.corpus import for_every_plan, plan_named, random_answers, texts_of
 from tests.documents.test_script_values import printed_text

@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.designer.shared_workload import follow_workload
 from planner.documents.deal import deal
 from planner.documents.deal.covers import kinds_of
 from planner.documents.deal.sold_goods import for_cluster
@@ -13,6 +12,7 @@ from planner.documents.deal.uncounted import may_also_need
 from planner.documents.proposal.preparation import unpriced_purchase_remarks
 from planner.engine.core.baseline import start_change
 from planner.engine.core.faults import InputError
+from planner.engine.designer.shared_workload import follow_workload
 from planner.engine.offers.clusters import plan_of_clusters
 from planner.services.plans.saving import create_plan
 from tests.agreement.extras import Job, today

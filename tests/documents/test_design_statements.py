@@ -4,8 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
-from planner.designer.topic_values import guests
 from planner.documents.cable_sheet import cables
 from planner.documents.chapters.approval import approval
 from planner.documents.chapters.bill_of_materials import materials
@@ -24,6 +22,8 @@ from planner.documents.prerequisites.network import network
 from planner.documents.prerequisites.storage import storage
 from planner.documents.vm_sheets import vms_by_name
 from planner.engine.analysis.failures import failure_matrix
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.topic_values import guests
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of

@@ -9,7 +9,6 @@ from functools import cache
 import pytest
 from pypdf import PdfReader
 
-from planner.designer.planned_changes import replace_array, replace_servers, upgrade_windows
 from planner.documents.build_steps.model import once
 from planner.documents.change_chapters.folding.procedures import fold, fold_tasks
 from planner.documents.change_chapters.folding.turns import Turn
@@ -23,6 +22,7 @@ from planner.documents.printing import build_plan_document
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.designer.planned_changes import replace_array, replace_servers, upgrade_windows
 from planner.engine.schema import OwnStep, OwnWork, StepNote
 from planner.engine.schema.work import MaintenanceWindow, TaskEdit
 from tests.change_plan.random_changes import random_change

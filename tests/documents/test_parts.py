@@ -10,7 +10,6 @@ import pytest
 
 import clusterwright
 from planner.cli import main
-from planner.designer.quick_start import quick_start
 from planner.documents.chapters.bill_of_materials import materials
 from planner.documents.chapters.summary_failures import failures_by_kind
 from planner.documents.chapters.summary_tables import purchase_table
@@ -22,6 +21,7 @@ from planner.documents.printing import build_plan_document
 from planner.engine import plan_json
 from planner.engine.core.formatting import gib
 from planner.engine.core.paths import map_parts
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
 from planner.recommendation import recommend

@@ -5,7 +5,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.documents.build_plan import build_plan
 from planner.documents.chapters.assumptions import assumed_values
 from planner.documents.chapters.decisions import decisions
@@ -18,6 +17,7 @@ from planner.documents.html import document_html
 from planner.engine.analysis.capacity.memory import memory_with_nodes_down
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.core.paths import map_parts
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.rules.stages import stage_of
 from planner.engine.schema import Quorum, Witness

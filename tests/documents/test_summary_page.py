@@ -9,7 +9,6 @@ import pypdf
 import pytest
 from lxml import html
 
-from planner.designer.quick_start import quick_start
 from planner.documents.chapters.overview import advise
 from planner.documents.chapters.summary_tables import purchase_table
 from planner.documents.content.blocks import TEXT_WIDTH_MM, Callout, Figure, Panels, Table
@@ -17,6 +16,7 @@ from planner.documents.content.drawn import fitted_drawings
 from planner.documents.html import document_html
 from planner.documents.printing import build_plan_document
 from planner.documents.word.writer import write_word
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.diagrams.cluster.labels import SPEC
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.designer.assumptions import assume
 from planner.engine.analysis.unnamed_vms import describe_vms
+from planner.engine.designer.assumptions import assume
 from planner.engine.schema import Vm
 from planner.web.wizard.vm_totals import VmTotals, average_vms, entered_totals
 from tests.documents.proposal import test_promises as proposal

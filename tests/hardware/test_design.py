@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.design import as_entered, design
-from planner.designer.questions.answer_file import read_answers
-from planner.designer.questions.shared_storage import controllers
-from planner.designer.quick_start import derive_with_warnings, quick_start
 from planner.engine.core.array_types import uses_single_subnet
 from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.paths import with_value
+from planner.engine.designer.design import as_entered, design
+from planner.engine.designer.questions.answer_file import read_answers
+from planner.engine.designer.questions.shared_storage import controllers
+from planner.engine.designer.quick_start import derive_with_warnings, quick_start
 from planner.engine.importers.server_list import read_servers
 from planner.engine.offers.licenses import single_licenses
 from planner.engine.rules import Level, check

@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
 from planner.engine.core.baseline import start_change
 from planner.engine.core.known_hardware.processor_fit import is_other_generation
+from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.rules import Level
 from planner.engine.schema import Node, Processor
 from tests.recommendation.designs import client_cluster, faults

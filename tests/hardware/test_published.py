@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.capacity import licenses
 from planner.engine.core.paths import with_value
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers import offer_json
 from planner.engine.offers.licenses import license_pieces
 from planner.services.offers.page_content import load_released_proposal

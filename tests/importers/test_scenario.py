@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from planner.as_built.process import plan_as_read
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.quick_start import quick_start
 from planner.engine import plan_json
 from planner.engine.core.plan_templates import for_other_clients
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import ImportChoices
 from tests.importers.test_hypervtoolsx import SHEETS

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers, replaces_entered_values
-from planner.designer.questions.answers import EMPTY, QUESTIONS
-from planner.designer.questions.cards import added_card
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import quick_start
-from planner.designer.stages.storage import storage_types
 from planner.engine.core.paths import parts_at
+from planner.engine.designer.answering import answers_of, change_answers, replaces_entered_values
+from planner.engine.designer.questions.answers import EMPTY, QUESTIONS
+from planner.engine.designer.questions.cards import added_card
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.stages.storage import storage_types
 from planner.web.wizard.review import REDESIGNS
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 

@@ -3,12 +3,12 @@
 import re
 from collections import Counter
 
-from planner.designer.change_request import ChangeRequest
-from planner.designer.planned_changes import ChangeError
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import quick_start
 from planner.engine.core.host_ports import physical_port
 from planner.engine.core.ownership import is_owned, with_ownership
+from planner.engine.designer.change_request import ChangeRequest
+from planner.engine.designer.planned_changes import ChangeError
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.adapter_materials import UNUSED
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import pieces

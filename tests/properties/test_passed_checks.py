@@ -2,9 +2,9 @@
 
 from itertools import combinations
 
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.failures.effects import Symptom
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.rules.report import FAULTS
 from planner.web.wizard.finding_steps import step_of

@@ -6,7 +6,6 @@ A proposal simulates one of each group of identical components. These tests fail
 from dataclasses import replace
 from itertools import permutations
 
-from planner.designer.quick_start import quick_start
 from planner.documents.chapters.resilience import worst_impact
 from planner.documents.chapters.summary_failures import worst_failures
 from planner.documents.content.document_info import DocumentInfo
@@ -22,6 +21,7 @@ from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.guessed_hardware import assumes_client_feeds
 from planner.engine.core.paths import with_value
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.stored_texts import clause_of
 from planner.engine.schema import Requirement

@@ -5,11 +5,11 @@ from functools import cache
 import pytest
 
 from clusterwright import recommend
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.change_request import REPLACEABLE, ChangeRequest
-from planner.designer.planned_changes import ChangeError
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.change_request import REPLACEABLE, ChangeRequest
+from planner.engine.designer.planned_changes import ChangeError
 from planner.engine.offers.purchases import purchases
 from planner.recommendation.completion import design_request
 from planner.recommendation.requested_change import plan_request

@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.recommendation.goals import Goals
 

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import map_parts
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import pieces
 from planner.engine.schema import Certification

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.faults import ArgumentError
 from planner.engine.core.paths import with_value
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import AcceptedFinding
 from planner.recommendation import recommend, search
 from planner.recommendation.remedies.port_assignment import Need, Port, assign

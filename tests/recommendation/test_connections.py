@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.connections.port_numbers import ports_by_switch
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.recommendation import recommend
 from planner.recommendation.remedies.port_cautions import cautions

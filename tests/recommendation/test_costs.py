@@ -6,11 +6,11 @@ from itertools import product
 
 import pytest
 
-from planner.designer.assumptions import assume
-from planner.designer.node_copies import with_node_count
-from planner.designer.quick_start import quick_start
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.designer.assumptions import assume
+from planner.engine.designer.node_copies import with_node_count
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.sizing.node_size import CORES_PER_SOCKET, MEMORY_GIB
 from planner.recommendation import recommend, solutions
 from planner.recommendation.costs import COSTS, cost

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.change_request import ChangeRequest
 from planner.engine.analysis.placement.live_migration import preferred_link
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.link_speeds import link_gbps
 from planner.engine.core.paths import change_part, with_value
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.change_request import ChangeRequest
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import switch_piece
 from planner.engine.rules import check

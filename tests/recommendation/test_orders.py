@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.designer.nic_cards import server_kinds
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.nic_cards import server_kinds
+from planner.engine.designer.quick_start import quick_start
 from planner.recommendation import recommend
 from tests.recommendation.designs import keys
 

@@ -3,7 +3,7 @@
 import pytest
 
 from clusterwright import recommend
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 
 SHARE_IN_A_ROOM = {"witness": r"\\FS01\Witness", "witness_room": 1}
 LARGE, SMALL = (f"Intel, 2 x 16 cores, {size} GB" for size in (512, 256))

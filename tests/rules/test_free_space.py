@@ -5,8 +5,6 @@ from dataclasses import replace
 import pytest
 
 from clusterwright import quick_start
-from planner.designer.design import as_entered, design
-from planner.designer.planned_changes import replace_array
 from planner.engine.analysis.capacity.array_space import array_spaces
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.change_plan.shared_space import shortfalls, space_assumptions
@@ -14,6 +12,8 @@ from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.paths import with_value
 from planner.engine.core.renaming import without_broken_references
 from planner.engine.core.vms import disks_by_volume
+from planner.engine.designer.design import as_entered, design
+from planner.engine.designer.planned_changes import replace_array
 from planner.engine.rules import check
 from planner.recommendation import recommend
 from tests.support.edits import edited

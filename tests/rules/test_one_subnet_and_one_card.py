@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.design import design
 from planner.engine.core.paths import with_value
+from planner.engine.designer.design import design
 from planner.engine.rules import check
 from planner.vmware.split_hardware import with_hardware_still_kept
 from tests.documents.test_named_array import answered

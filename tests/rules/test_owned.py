@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.quick_start import quick_start
 from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from tests.support.owned import ARRAYS, EVERYTHING, SERVERS, SWITCHES, owning
 

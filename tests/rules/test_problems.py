@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.diagrams.cluster.model import CLIENT_NETWORK
 from planner.engine.rules import RULES, Level, TeamPolicy, check
 from planner.engine.rules.causes import CAUSES

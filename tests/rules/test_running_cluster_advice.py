@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.importers.cluster_report import new_plan
 from planner.engine.rules import check
 from tests.support.cluster_reports import parsed

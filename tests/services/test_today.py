@@ -6,9 +6,9 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.designer.planned_changes import add_node
 from planner.engine.core.baseline import start_change
 from planner.engine.core.stored_baseline import starts_from
+from planner.engine.designer.planned_changes import add_node
 from planner.engine.offers.purchases import purchases
 from planner.engine.schema import Client, Requirement
 from planner.models import Guest, Node, Role

@@ -3,9 +3,9 @@
 import json
 from pathlib import Path
 
-from planner.designer.questions.answer_file import read_answers
-from planner.designer.questions.answers import Answers
-from planner.designer.stages.vms import vm_row
+from planner.engine.designer.questions.answer_file import read_answers
+from planner.engine.designer.questions.answers import Answers
+from planner.engine.designer.stages.vms import vm_row
 
 DATA = Path(__file__).parents[1] / "data" / "quick_start"
 SETS = json.loads((DATA / "answer-sets.json").read_text())

@@ -2,8 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import derive
-from planner.designer.questions.question import AnswersError
+from planner.engine.designer.answering import derive
+from planner.engine.designer.questions.question import AnswersError
 from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.rules import check
 from planner.engine.sizing.vms import imported_plan, unset_sizes

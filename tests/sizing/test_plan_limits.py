@@ -2,9 +2,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
-from planner.designer.stages.vms import vm_row
 from planner.engine.core.limits import MAX_VMS, MAX_VOLUMES
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.stages.vms import vm_row
 from planner.engine.sizing.plan_limits import limit_fault
 
 

@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from clusterwright import size
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 
 ANSWERS = {
     "client": "Fabrikam",
@@ -29,7 +29,7 @@ import json, os
 os.environ.pop("DJANGO_SETTINGS_MODULE", None)
 from planner import rules
 from clusterwright import size
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 plan = quick_start({ANSWERS!r})
 print(json.dumps([rules.check(plan, stage="proposal").verdict, size({VMS!r}, {SERVERS!r})]))
 """

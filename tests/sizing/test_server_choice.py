@@ -9,8 +9,8 @@ from time import process_time
 
 import pytest
 
-from planner.designer.chosen_servers import Site, with_whole_plan
 from planner.engine.core.plan import Plan
+from planner.engine.designer.chosen_servers import Site, with_whole_plan
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import CapacityPolicy, Storage
 from planner.engine.sizing.licenses import LicensePrices, licenses_by_placement

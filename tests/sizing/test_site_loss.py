@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.placement.site_loss import worst_site_loss
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import Site
 from planner.engine.sizing.node_count import Workload

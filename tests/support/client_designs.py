@@ -4,8 +4,8 @@ import json
 from functools import cache
 from pathlib import Path
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.plan import Plan
+from planner.engine.designer.quick_start import quick_start
 
 FOLDER = Path(__file__).parents[1] / "designer" / "designs"
 

@@ -11,8 +11,8 @@ from random import Random
 
 import pytest
 
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import quick_start
 from tests.support.generated import count_cases
 
 EVERYDAY_CLUSTERS = 3

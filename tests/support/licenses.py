@@ -3,8 +3,8 @@
 from dataclasses import replace
 from functools import cache
 
-from planner.designer.change_request import read_request
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.change_request import read_request
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.licenses import single_licenses
 from planner.engine.schema import OwnedLicenses
 from planner.recommendation.completion import design_request

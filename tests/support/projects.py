@@ -5,10 +5,10 @@ from functools import cache
 
 from django.utils import timezone
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.quick_start import quick_start
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.plan_json import fingerprint_of
 from planner.models import Plan as PlanRow, Project, Release
 from planner.services import sharing

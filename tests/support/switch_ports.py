@@ -1,8 +1,8 @@
 """Compares the switch ports of a cluster before and after a change."""
 
-from planner.designer.port_patterns import PORTS
 from planner.engine.analysis.connections.port_numbers import ports_by_switch, with_port_numbers
 from planner.engine.core.paths import parts_at
+from planner.engine.designer.port_patterns import PORTS
 
 
 def printed_ports(plan):

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.designer.answering import derive
 from planner.engine.core.assumptions import assumed_places
+from planner.engine.designer.answering import derive
 from planner.engine.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.plans.saving import create_plan, save_plan

@@ -3,8 +3,8 @@
 import pytest
 from django.urls import reverse
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.plan import Plan
+from planner.engine.designer.quick_start import quick_start
 from planner.models import Membership
 from planner.services.plans.saving import create_plan
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts

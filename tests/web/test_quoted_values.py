@@ -3,8 +3,8 @@
 import pytest
 from django.core.exceptions import ValidationError
 
-from planner.designer.questions import answer_texts
 from planner.engine.core.quantities import ROUND_TRIP
+from planner.engine.designer.questions import answer_texts
 from planner.web.proposal import fields
 from planner.web.teams.price_list import PriceForm
 from planner.web.wizard.fields import read_dns_servers

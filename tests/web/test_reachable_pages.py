@@ -10,10 +10,10 @@ import pytest
 from django.urls import NoReverseMatch, get_resolver, resolve, reverse
 from lxml import html
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.planned_changes import add_node
-from planner.designer.quick_start import quick_start
 from planner.engine.core.plan import Plan
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Site
 from planner.models import Guest, Membership, Role
 from planner.services.offers.first_offer import create_first_offer

@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.designer.node_copies import with_node_count
-from planner.designer.port_traffic import has_direct_nics
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
+from planner.engine.designer.node_copies import with_node_count
+from planner.engine.designer.port_traffic import has_direct_nics
 from planner.engine.sizing.node_count import max_cluster_nodes
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.remedies.new_parts import owned_names, renewal_advice, to_buy

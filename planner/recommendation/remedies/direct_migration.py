@@ -8,9 +8,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.designer.nic_cards import MAX_NICS
-from planner.designer.port_layout import FAST_GBPS
-from planner.designer.teaming import switches_open_to_vms
 from planner.engine.analysis.network_layout.cables import port_groups
 from planner.engine.analysis.network_layout.existing_networks import switch_for_vms
 from planner.engine.analysis.network_layout.free_ranges import RangeTooSmallError
@@ -20,6 +17,9 @@ from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
+from planner.engine.designer.nic_cards import MAX_NICS
+from planner.engine.designer.port_layout import FAST_GBPS
+from planner.engine.designer.teaming import switches_open_to_vms
 from planner.engine.rules.checks.network.network import spare_nics
 from planner.engine.rules.checks.operations.transfer import is_running_pair
 from planner.engine.schema import Interface, Network, Nic, Node

@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
-from planner.designer.port_layout import FAST_GBPS
 from planner.engine.core.formatting import gbps
 from planner.engine.core.paths import Names, map_parts, with_value
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.designer.port_layout import FAST_GBPS
 from planner.engine.schema import Nic
 from planner.recommendation.change import Outcome, RecommendedChange, Step
 from planner.recommendation.goals import is_production_order

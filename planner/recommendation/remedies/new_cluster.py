@@ -3,9 +3,6 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.designer.change_request import ChangeRequest
-from planner.designer.planned_changes import ChangeError, array_obstacle, replaceable_switches
-from planner.designer.port_layout import FAST_GBPS
 from planner.engine.analysis.connections.storage_paths import array_cables, stack_of
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.analysis.new_cluster import is_new_cluster, kept_arrays
@@ -15,6 +12,13 @@ from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.labels import version_name
 from planner.engine.core.link_speeds import switch_port_speeds
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.designer.change_request import ChangeRequest
+from planner.engine.designer.planned_changes import (
+    ChangeError,
+    array_obstacle,
+    replaceable_switches,
+)
+from planner.engine.designer.port_layout import FAST_GBPS
 from planner.engine.schema.fields import Version
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.completion import design_request

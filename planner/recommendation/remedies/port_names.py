@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from planner.designer.port_traffic import has_direct_nics
 from planner.engine.analysis.network_layout.cables import port_groups
 from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.core.plan import Plan
 from planner.engine.core.renaming import rename_nics
+from planner.engine.designer.port_traffic import has_direct_nics
 from planner.recommendation.remedies.named_items import change_items
 
 

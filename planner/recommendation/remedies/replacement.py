@@ -7,15 +7,6 @@ from functools import partial
 from operator import itemgetter
 from typing import Any
 
-from planner.designer.change_request import ChangeRequest, apply_request
-from planner.designer.nic_cards import cards_for, nic_kind
-from planner.designer.node_copies import with_node_count
-from planner.designer.planned_changes import array_obstacle, servers_obstacle
-from planner.designer.port_layout import FAST_GBPS
-from planner.designer.port_traffic import has_direct_nics
-from planner.designer.stages.nodes import FEATURES
-from planner.designer.stages.storage import has_direct_hbas
-from planner.designer.successors import with_free_addresses, with_own_names
 from planner.engine.analysis.capacity.memory import memory_after_failures
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.analysis.network_layout.cables import port_groups
@@ -27,6 +18,15 @@ from planner.engine.core.known_hardware.tables import VENDOR_NAMES
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts, names_in, parts_at, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.nic_cards import cards_for, nic_kind
+from planner.engine.designer.node_copies import with_node_count
+from planner.engine.designer.planned_changes import array_obstacle, servers_obstacle
+from planner.engine.designer.port_layout import FAST_GBPS
+from planner.engine.designer.port_traffic import has_direct_nics
+from planner.engine.designer.stages.nodes import FEATURES
+from planner.engine.designer.stages.storage import has_direct_hbas
+from planner.engine.designer.successors import with_free_addresses, with_own_names
 from planner.engine.offers.licenses import CORES_IN_A_PACK
 from planner.engine.rules import Finding
 from planner.engine.schema import Nic, Node, Processor

@@ -14,10 +14,6 @@ from functools import partial
 from itertools import combinations_with_replacement
 from typing import Any, NamedTuple
 
-from planner.designer.edit import Edit
-from planner.designer.nic_cards import MAX_NICS, nic_kind
-from planner.designer.port_layout import FAST_GBPS
-from planner.designer.stages import cable_ends
 from planner.engine.analysis.network_layout.cables import STORAGE, port_groups
 from planner.engine.analysis.network_layout.free_ranges import RangeTooSmallError
 from planner.engine.core.baseline import is_client_hardware
@@ -28,6 +24,10 @@ from planner.engine.core.known_hardware.adapters import ONBOARD
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import map_parts
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.designer.edit import Edit
+from planner.engine.designer.nic_cards import MAX_NICS, nic_kind
+from planner.engine.designer.port_layout import FAST_GBPS
+from planner.engine.designer.stages import cable_ends
 from planner.engine.offers.adapter_materials import ports_to_order
 from planner.engine.schema import Nic, Node
 from planner.recommendation.change import Outcome, RecommendedChange

@@ -4,10 +4,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.designer.second_room import USUAL_ROUTES, with_mirror, with_route_count
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import has_like_rooms, mirror_array, room_routes, rooms_of, site_noun
+from planner.engine.designer.second_room import USUAL_ROUTES, with_mirror, with_route_count
 from planner.engine.rules import Finding
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.recommendation.remedies.added_nodes import add_nodes

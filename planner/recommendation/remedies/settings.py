@@ -4,7 +4,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.designer.stages.rooms import with_witness_outside
 from planner.engine.analysis.connections.multipath import has_paths_without_mpio
 from planner.engine.analysis.failures.room_conditions import assumes_internet_lines
 from planner.engine.core.formatting import join_names
@@ -13,6 +12,7 @@ from planner.engine.core.paths import names_in, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import rooms_of, site_noun
 from planner.engine.core.subject_labels import subject_label
+from planner.engine.designer.stages.rooms import with_witness_outside
 from planner.engine.rules import Finding
 from planner.engine.rules.fixes import FIXES, ChosenFix, Fix, apply_fixes
 from planner.engine.schema import DomainController, Witness

@@ -5,7 +5,6 @@ from dataclasses import replace
 from functools import partial
 from math import ceil
 
-from planner.designer.stages.capacity import resiliency_values
 from planner.engine.analysis.capacity.array_space import array_spaces, may_be_rated_in_tib
 from planner.engine.analysis.capacity.storage_need import sizes_after_retirement
 from planner.engine.analysis.capacity.volume_space import volume_spaces
@@ -31,6 +30,7 @@ from planner.engine.core.labels import lower_first
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
 from planner.engine.core.purchase_marking import with_upgrades_marked
+from planner.engine.designer.stages.capacity import resiliency_values
 from planner.engine.rules import Finding
 from planner.engine.sizing.pool import MAX_DRIVES, NESTED, Pool, Resiliency
 from planner.recommendation.change import (

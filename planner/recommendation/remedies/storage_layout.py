@@ -8,7 +8,6 @@ from collections import Counter
 from dataclasses import replace
 from itertools import combinations
 
-from planner.designer.port_traffic import has_direct_nics
 from planner.engine.analysis.connections.storage_paths import network_of
 from planner.engine.analysis.network_layout.cables import (
     STORAGE,
@@ -21,6 +20,7 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts, with_value
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.designer.port_traffic import has_direct_nics
 from planner.engine.schema import ArrayPort, Network, Node, StorageArray
 from planner.recommendation.remedies.draft_ports import (
     connections_for,

@@ -4,10 +4,6 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.designer.edit import Edit
-from planner.designer.stages import array_ports, cable_ends
-from planner.designer.stages.controllers import ports_for_controllers
-from planner.designer.stages.storage import has_direct_hbas
 from planner.engine.analysis.connections.storage_paths import storage_hbas
 from planner.engine.core import host_ports
 from planner.engine.core.array_types import is_single_controller_nas
@@ -17,6 +13,10 @@ from planner.engine.core.grouping import common
 from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts, path, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.designer.edit import Edit
+from planner.engine.designer.stages import array_ports, cable_ends
+from planner.engine.designer.stages.controllers import ports_for_controllers
+from planner.engine.designer.stages.storage import has_direct_hbas
 from planner.engine.rules import Finding
 from planner.engine.schema import ArrayPort, Hba, Node
 from planner.recommendation.change import (

@@ -1,6 +1,5 @@
 """Keeps the advice from assuming that the client's switches are faster than their links."""
 
-from planner.designer.port_layout import FAST_GBPS
 from planner.engine.analysis.network_layout.cables import TO_CLIENTS
 from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.formatting import and_list, gbps
@@ -9,6 +8,7 @@ from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.link_speeds import limiting_speed, link_gbps, switch_port_speeds
 from planner.engine.core.ownership import with_ownership
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.designer.port_layout import FAST_GBPS
 from planner.engine.schema import Node
 from planner.recommendation.change import Outcome, RecommendedChange
 from planner.recommendation.remedies.draft_ports import (

@@ -10,9 +10,6 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from planner.designer.new_switches import spanning_channels, with_independent_teams, without_stacks
-from planner.designer.port_patterns import PORTS
-from planner.designer.second_room import LINK_CABLES
 from planner.engine.analysis.connections.storage_paths import stack_of
 from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.core.baseline import is_client_hardware
@@ -24,6 +21,13 @@ from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import switch_twins
+from planner.engine.designer.new_switches import (
+    spanning_channels,
+    with_independent_teams,
+    without_stacks,
+)
+from planner.engine.designer.port_patterns import PORTS
+from planner.engine.designer.second_room import LINK_CABLES
 from planner.engine.schema import Switch
 from planner.recommendation.change import Outcome, RecommendedChange, apply_steps
 from planner.recommendation.remedies.named_items import change_items

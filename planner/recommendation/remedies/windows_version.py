@@ -4,10 +4,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from planner.designer.change_request import ChangeRequest
-from planner.designer.planned_changes import ChangeError
-from planner.designer.stages.inherited_settings import with_workgroup_authentication
-from planner.designer.teaming import TEAMINGS
 from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.core.added_parts import new_cards
 from planner.engine.core.formatting import day, join_names
@@ -18,6 +14,10 @@ from planner.engine.core.lifecycle import SUPPORT, upgrade_declared
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import VERSIONS, Plan, at_least
 from planner.engine.core.vms import vms_by_guest_system
+from planner.engine.designer.change_request import ChangeRequest
+from planner.engine.designer.planned_changes import ChangeError
+from planner.engine.designer.stages.inherited_settings import with_workgroup_authentication
+from planner.engine.designer.teaming import TEAMINGS
 from planner.engine.rules import Finding
 from planner.engine.schema.fields import Version
 from planner.recommendation.change import Option, Outcome, RecommendedChange, Remedy

@@ -5,11 +5,11 @@ from typing import NamedTuple
 
 from django.db import transaction
 
-from planner.designer.answered_facts import split_answers, with_answers
-from planner.designer.corrected_changes import with_corrected_hardware
 from planner.engine.change_plan.differences import differences
 from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.plan import Plan
+from planner.engine.designer.answered_facts import split_answers, with_answers
+from planner.engine.designer.corrected_changes import with_corrected_hardware
 from planner.models import Action, Plan as PlanRow, User
 from planner.services.plans.merging import ConflictChoices, plan_to_store
 from planner.services.plans.saving import Saved, save_with_others

@@ -8,9 +8,9 @@ Updates from before ``Plan.client_since``, the current client's first revision, 
 
 from django.db.models import Q
 
-from planner.designer.design import design, record_edit
 from planner.engine.core.assumptions import follow_assumed
 from planner.engine.core.plan import Plan
+from planner.engine.designer.design import design, record_edit
 from planner.models import Plan as PlanRow, Release, User
 from planner.services.plans.revisions import plan_as_of
 

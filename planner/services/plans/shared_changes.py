@@ -13,10 +13,6 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from uuid import UUID
 
-from planner.designer.corrected_changes import with_corrected_hardware
-from planner.designer.design import design
-from planner.designer.shared_power import answered_feeds, follow_power_feeds
-from planner.designer.shared_workload import follow_workload, may_affect_workload
 from planner.engine.core.assumptions import assumed_places, confirm, follow_assumed
 from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.edit_merge import merge_edits
@@ -25,6 +21,10 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.shared_requirements import follow_requirements
 from planner.engine.core.stored_baseline import starts_from, with_shareable_baseline
+from planner.engine.designer.corrected_changes import with_corrected_hardware
+from planner.engine.designer.design import design
+from planner.engine.designer.shared_power import answered_feeds, follow_power_feeds
+from planner.engine.designer.shared_workload import follow_workload, may_affect_workload
 from planner.models import Action, Plan as PlanRow, Revision, User
 from planner.services.permissions import NotAllowedError, authorize
 from planner.services.plans.designing import is_committed

@@ -12,13 +12,13 @@ from ninja import Field, Query, Router, Schema
 from ninja.errors import HttpError, ValidationError
 
 import clusterwright
-from planner.designer.change_request import read_request
-from planner.designer.planned_changes import ChangeError
 from planner.engine import plan_json
 from planner.engine.change_plan.overview import change_overview
 from planner.engine.core.faults import ArgumentError
 from planner.engine.core.plan import Plan
 from planner.engine.core.project_dates import ProjectDates
+from planner.engine.designer.change_request import read_request
+from planner.engine.designer.planned_changes import ChangeError
 from planner.recommendation import Recommendation, recommend
 from planner.recommendation.requested_change import Advisor, plan_request
 from planner.services.plans.designing import other_clusters

@@ -12,7 +12,6 @@ from typing import Any, get_origin
 from django import forms
 from django.forms.boundfield import BoundWidget
 
-from planner.designer.questions.name_texts import read_unit
 from planner.engine import plan_json
 from planner.engine.analysis.network_layout.proposed_addresses import proposed_addresses
 from planner.engine.core.assumptions import confirm, is_assumed
@@ -23,6 +22,7 @@ from planner.engine.core.paths import change_part, field_path, find_part, part_a
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import field_annotations
 from planner.engine.core.subject_labels import field_at
+from planner.engine.designer.questions.name_texts import read_unit
 from planner.engine.schema.field_info import FieldInfo
 from planner.models import Question
 from planner.services.client_question_answers import answer_text, class_at, note_text

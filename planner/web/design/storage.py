@@ -7,8 +7,8 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
-from planner.designer.stages.storage import has_simple_storage
 from planner.engine.core.plan import Plan
+from planner.engine.designer.stages.storage import has_simple_storage
 from planner.web.grid.section import tab_page
 from planner.web.http import PageRequest
 from planner.web.plan_access import recoverable_form_page

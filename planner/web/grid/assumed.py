@@ -10,11 +10,11 @@ from itertools import zip_longest
 
 from django.utils.html import format_html
 
-from planner.designer.current_reasons import current_reason
 from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import member_name
+from planner.engine.designer.current_reasons import current_reason
 from planner.engine.schema import Assumption
 from planner.web.findings.fix_links import section_of
 from planner.web.forms.part_form import PartForm

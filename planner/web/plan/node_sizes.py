@@ -6,8 +6,8 @@ from django.contrib import messages
 from django.http import HttpResponse
 from django.views.decorators.http import require_POST
 
-from planner.designer.followed import sizes_made_up_for
 from planner.engine.core.paths import with_value
+from planner.engine.designer.followed import sizes_made_up_for
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import save_plan
 from planner.web.grid.undo import go_back, message_done

@@ -5,21 +5,25 @@ from typing import Any
 
 from crispy_forms.layout import Layout
 
-from planner.designer.questions.addresses import (
+from planner.engine.core.formatting import and_list
+from planner.engine.core.plan import Plan
+from planner.engine.core.quantities import VLAN
+from planner.engine.core.rooms import rooms_of
+from planner.engine.designer.questions.addresses import (
     Numbering,
     dns_servers,
     name_key,
     numberings,
     shortened,
 )
-from planner.designer.questions.answers import QUESTIONS, Answers
-from planner.designer.questions.identity import domain_controllers
-from planner.designer.questions.name_texts import complete_names, distinguished_name, split_names
-from planner.designer.stages.networks import lan_of
-from planner.engine.core.formatting import and_list
-from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import VLAN
-from planner.engine.core.rooms import rooms_of
+from planner.engine.designer.questions.answers import QUESTIONS, Answers
+from planner.engine.designer.questions.identity import domain_controllers
+from planner.engine.designer.questions.name_texts import (
+    complete_names,
+    distinguished_name,
+    split_names,
+)
+from planner.engine.designer.stages.networks import lan_of
 from planner.engine.schema import Network
 from planner.web.wizard.address_table import address_table
 from planner.web.wizard.fields import (

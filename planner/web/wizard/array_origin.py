@@ -5,13 +5,13 @@ from typing import Any
 
 from crispy_forms.layout import Div
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.questions.shared_storage import controllers
-from planner.designer.stages.storage import BLOCK_STORAGE
 from planner.engine.analysis.new_cluster import replaces_all_servers
 from planner.engine.core.baseline import is_other_storage
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.questions.shared_storage import controllers
+from planner.engine.designer.stages.storage import BLOCK_STORAGE
 from planner.web.wizard.fields import Choice
 from planner.web.wizard.origins import KEPT, NEW, ORIGINS, OriginChoice, tie_to_origin, with_origin
 from planner.web.wizard.product_names import split_product

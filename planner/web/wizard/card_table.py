@@ -5,12 +5,12 @@ from collections.abc import Iterator, Sequence
 from functools import cached_property
 from typing import Any, cast
 
-from planner.designer.nic_cards import MAX_NICS, PORTS_PER_CARD, Rdma, usual_nics
-from planner.designer.questions.card_lines import named_rdma, read_card_line
-from planner.designer.questions.cards import CARD_FIELDS, Card, added_card
 from planner.engine.core import quantities
 from planner.engine.core.formatting import and_list, choice, gbps, plain_text, pluralize
 from planner.engine.core.known_hardware.adapters import find_adapter, lacks_rdma, usual_rdma
+from planner.engine.designer.nic_cards import MAX_NICS, PORTS_PER_CARD, Rdma, usual_nics
+from planner.engine.designer.questions.card_lines import named_rdma, read_card_line
+from planner.engine.designer.questions.cards import CARD_FIELDS, Card, added_card
 from planner.web.wizard.fields import AmountField, TextField, select
 from planner.web.wizard.known_models import describe_adapter
 from planner.web.wizard.row_table import Column, RowTable, Values

@@ -7,12 +7,6 @@ from typing import Any
 
 from django.forms import BooleanField
 
-from planner.designer.answering import answers_of
-from planner.designer.nic_cards import NicKind
-from planner.designer.questions.answers import Answers
-from planner.designer.questions.cards import Card
-from planner.designer.questions.project import named_vms
-from planner.designer.stages.vms import placeholders
 from planner.engine.comparison.workload import describe_growth, describe_vms
 from planner.engine.core.formatting import (
     and_list,
@@ -25,6 +19,12 @@ from planner.engine.core.formatting import (
 )
 from planner.engine.core.labels import lower_first, version_name
 from planner.engine.core.plan import Plan
+from planner.engine.designer.answering import answers_of
+from planner.engine.designer.nic_cards import NicKind
+from planner.engine.designer.questions.answers import Answers
+from planner.engine.designer.questions.cards import Card
+from planner.engine.designer.questions.project import named_vms
+from planner.engine.designer.stages.vms import placeholders
 from planner.web.wizard.addresses import AddressesForm
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.fields import Choice

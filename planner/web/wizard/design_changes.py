@@ -2,9 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.designer.questions.between_rooms import round_trip_ms, route_gbps, routes
-from planner.designer.questions.rooms import entered_rooms
-from planner.designer.wiring import duties
 from planner.engine.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import and_list, choice, join_names, windows_size
@@ -15,6 +12,9 @@ from planner.engine.core.model_changes import models_with_lost_status
 from planner.engine.core.paths import Names, parts_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import rooms_of
+from planner.engine.designer.questions.between_rooms import round_trip_ms, route_gbps, routes
+from planner.engine.designer.questions.rooms import entered_rooms
+from planner.engine.designer.wiring import duties
 from planner.engine.schema import Network, Volume
 
 ROUTE_ANSWERS = {"cable routes": routes, "link speed": route_gbps, "round-trip time": round_trip_ms}

@@ -5,13 +5,13 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any, NamedTuple, TypeVar
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.design import design
-from planner.designer.questions.answers import Answers
-from planner.designer.questions.project import with_growth
-from planner.designer.questions.question import AnswersError
 from planner.engine.core.device_origins import with_origins_recorded
 from planner.engine.core.plan import Plan
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.design import design
+from planner.engine.designer.questions.answers import Answers
+from planner.engine.designer.questions.project import with_growth
+from planner.engine.designer.questions.question import AnswersError
 from planner.engine.sizing.plan_limits import limit_fault
 from planner.web.forms.fields import labeled_errors
 from planner.web.wizard.step_form import StepForm

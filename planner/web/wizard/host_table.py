@@ -4,10 +4,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, get_args
 
-from planner.designer.host_nodes import ANY_NODE, with_planned_memory
-from planner.designer.questions import old_hosts
-from planner.designer.questions.question import AnswersError
-from planner.designer.questions.servers import Server
 from planner.engine.change_plan.new_cluster.old_hosts import cause_on_hosts
 from planner.engine.change_plan.new_cluster.wording import STOP_REASONS
 from planner.engine.core import quantities
@@ -18,6 +14,10 @@ from planner.engine.core.labels import SHORT_VERSIONS
 from planner.engine.core.name_ranges import name_ranges, natural_sorted
 from planner.engine.core.ownership import added_memory_gib
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.designer.host_nodes import ANY_NODE, with_planned_memory
+from planner.engine.designer.questions import old_hosts
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.questions.servers import Server
 from planner.engine.schema import MigrationChoices, OldHost, Processor
 from planner.engine.schema.migration import BootDevice
 from planner.engine.vm_moves.choices import chosen_method, source_platform

@@ -4,9 +4,6 @@ from collections.abc import Iterator
 
 from crispy_forms.layout import Div
 
-from planner.designer.license_costs import list_cost
-from planner.designer.questions.answers import Answers
-from planner.designer.running_cluster import is_description
 from planner.documents.chapters.license_count import describe_license_count
 from planner.engine.analysis.capacity.license_needs import needs_by_node
 from planner.engine.analysis.capacity.licenses import windows_guests
@@ -25,6 +22,9 @@ from planner.engine.core.ownership import can_be_today
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.quantities import LICENSED_CORES
 from planner.engine.core.vms import total_load
+from planner.engine.designer.license_costs import list_cost
+from planner.engine.designer.questions.answers import Answers
+from planner.engine.designer.running_cluster import is_description
 from planner.engine.schema import OwnedLicenses
 from planner.engine.schema.fields import Edition
 from planner.engine.sizing.licenses import round_half_up

@@ -9,8 +9,8 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
-from planner.designer.answering import default_plan
 from planner.engine.core.plan import Plan
+from planner.engine.designer.answering import default_plan
 from planner.engine.rules import check
 from planner.models import Membership, Plan as PlanRow, Team
 from planner.services.plans.verdicts import verdict_terms

@@ -6,11 +6,6 @@ from typing import Any, cast
 
 from crispy_forms.layout import Div, Layout
 
-from planner.designer.node_copies import NODE_NAME_FIELD
-from planner.designer.questions.answers import Answers
-from planner.designer.questions.question import AnswersError
-from planner.designer.questions.servers import Server
-from planner.designer.questions.software import SOFTWARE_FIELDS
 from planner.engine.core import quantities
 from planner.engine.core.assumptions import assumed_fields
 from planner.engine.core.formatting import pluralize
@@ -18,6 +13,11 @@ from planner.engine.core.grouping import by_key, common
 from planner.engine.core.kept_hosts import other_nodes
 from planner.engine.core.known_hardware.tables import VENDOR_NAMES
 from planner.engine.core.plan import Plan
+from planner.engine.designer.node_copies import NODE_NAME_FIELD
+from planner.engine.designer.questions.answers import Answers
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.questions.servers import Server
+from planner.engine.designer.questions.software import SOFTWARE_FIELDS
 from planner.engine.schema import MigrationChoices, Node
 from planner.engine.sizing.node_count import max_cluster_nodes
 from planner.engine.sizing.node_size import usual_node_count

@@ -4,16 +4,16 @@ from collections.abc import Callable, Sequence
 
 from crispy_forms.layout import Div
 
-from planner.designer.kept_or_new import (
+from planner.engine.core.baseline import Device, existing_device
+from planner.engine.core.formatting import join_names
+from planner.engine.core.grouping import common
+from planner.engine.core.plan import Plan
+from planner.engine.designer.kept_or_new import (
     new_devices_of,
     predecessors,
     with_kept_devices,
     with_new_devices,
 )
-from planner.engine.core.baseline import Device, existing_device
-from planner.engine.core.formatting import join_names
-from planner.engine.core.grouping import common
-from planner.engine.core.plan import Plan
 from planner.engine.schema import Switch
 from planner.recommendation.exchanged_devices import exchange_devices
 from planner.web.wizard.fields import Choice, Option

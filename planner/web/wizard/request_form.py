@@ -6,11 +6,11 @@ from typing import NamedTuple
 from django import forms
 from django.http import QueryDict
 
-from planner.designer import planned_changes
-from planner.designer.change_request import REPLACEABLE, ChangeRequest
 from planner.engine.core.formatting import and_list
 from planner.engine.core.labels import version_name
 from planner.engine.core.plan import VERSIONS, Plan, at_least
+from planner.engine.designer import planned_changes
+from planner.engine.designer.change_request import REPLACEABLE, ChangeRequest
 from planner.recommendation import RecommendedChange
 
 

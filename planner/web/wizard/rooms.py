@@ -5,13 +5,13 @@ from typing import Any
 
 from crispy_forms.layout import Div, Field
 
-from planner.designer.questions.between_rooms import NEITHER_ROOM, arrays, witness_room
-from planner.designer.questions.room_limits import obstacles, why_rooms_are_fixed
-from planner.designer.questions.rooms import MAX_NAME_LENGTH, UNNAMED, USUAL_NAMES
-from planner.designer.stages.rooms import MBPS_PER_GBPS
 from planner.engine.core import quantities
 from planner.engine.core.plan import Plan
 from planner.engine.core.rooms import has_like_rooms, room_routes, rooms_of
+from planner.engine.designer.questions.between_rooms import NEITHER_ROOM, arrays, witness_room
+from planner.engine.designer.questions.room_limits import obstacles, why_rooms_are_fixed
+from planner.engine.designer.questions.rooms import MAX_NAME_LENGTH, UNNAMED, USUAL_NAMES
+from planner.engine.designer.stages.rooms import MBPS_PER_GBPS
 from planner.web.wizard.fields import AmountField, Choice, Option, TextField
 from planner.web.wizard.layout import Include, Live, choice, side_by_side
 from planner.web.wizard.row_table import Values

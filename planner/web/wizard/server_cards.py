@@ -2,9 +2,9 @@
 
 from crispy_forms.layout import Div
 
-from planner.designer.questions.cards import NodeCards, cards_of
-from planner.designer.unlike_cards import unlike_nodes
 from planner.engine.core.similar_nodes import NodeGroup
+from planner.engine.designer.questions.cards import NodeCards, cards_of
+from planner.engine.designer.unlike_cards import unlike_nodes
 from planner.web.wizard.card_table import CardTable
 from planner.web.wizard.fields import Checkbox
 from planner.web.wizard.kept_host_cards import with_host_names

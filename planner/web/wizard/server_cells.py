@@ -2,16 +2,16 @@
 
 from typing import Any
 
-from planner.designer.questions.descriptions import is_model_name
-from planner.designer.questions.question import AnswersError
-from planner.designer.questions.server_texts import DETAILS, parse_server
-from planner.designer.questions.servers import Server
 from planner.engine.core import quantities
 from planner.engine.core.formatting import plain_text
 from planner.engine.core.hardware import model_name
 from planner.engine.core.known_hardware.processors import processor_vendor
 from planner.engine.core.known_hardware.tables import VENDOR_NAMES
 from planner.engine.core.processor_counts import processor_count
+from planner.engine.designer.questions.descriptions import is_model_name
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.questions.server_texts import DETAILS, parse_server
+from planner.engine.designer.questions.servers import Server
 from planner.engine.schema import Node
 from planner.web.wizard.fields import AmountField, TextField, strict_reader
 from planner.web.wizard.row_table import Column, Values

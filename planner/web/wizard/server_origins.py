@@ -1,12 +1,12 @@
 """The Nodes step of a planned change, on which each row of servers is either kept or new."""
 
-from planner.designer.questions.question import AnswersError
-from planner.designer.questions.servers import Server
 from planner.engine.core.added_parts import differs
 from planner.engine.core.baseline import existing_device
 from planner.engine.core.device_origins import with_origins_recorded
 from planner.engine.core.known_hardware.processors import processor_vendor
 from planner.engine.core.plan import Plan
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.questions.servers import Server
 from planner.engine.schema import Node
 from planner.web.wizard.fields import Choice
 from planner.web.wizard.origins import KEPT, NEW, ORIGINS, with_origin

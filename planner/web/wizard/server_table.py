@@ -5,15 +5,15 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.node_copies import with_node_count
-from planner.designer.questions.question import AnswersError
-from planner.designer.questions.servers import Server
 from planner.engine.core.grouping import by_key
 from planner.engine.core.kept_hosts import kept_hosts, other_nodes
 from planner.engine.core.plan import Plan
 from planner.engine.core.quantities import NODES
 from planner.engine.core.rooms import has_like_rooms
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.node_copies import with_node_count
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.questions.servers import Server
 from planner.web.wizard import server_origins
 from planner.web.wizard.fields import AmountField, select
 from planner.web.wizard.origins import KEPT, origin_of, tie_to_origin

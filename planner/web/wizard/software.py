@@ -4,11 +4,11 @@ from dataclasses import replace
 
 from crispy_forms.layout import Fieldset
 
-from planner.designer.questions.answers import Answers
-from planner.designer.questions.software import SOFTWARE_FIELDS, read_vm_names
 from planner.engine.core.labels import choices, label
 from planner.engine.core.quantities import CALS
 from planner.engine.core.software import may_sell_software
+from planner.engine.designer.questions.answers import Answers
+from planner.engine.designer.questions.software import SOFTWARE_FIELDS, read_vm_names
 from planner.engine.schema import Software
 from planner.web.wizard.fields import AmountField, TextField, select
 from planner.web.wizard.layout import side_by_side

@@ -8,12 +8,12 @@ from crispy_forms.helper import FormHelper
 from crispy_forms.layout import Field, Layout
 from django import forms
 
-from planner.designer.answering import answers_of
-from planner.designer.questions.answers import Answers
 from planner.engine.core.baseline import Device
 from planner.engine.core.formatting import plain_text
 from planner.engine.core.labels import lower_first
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.designer.answering import answers_of
+from planner.engine.designer.questions.answers import Answers
 from planner.engine.schema.fields import Version
 from planner.web.wizard.layout import checkbox, live_objects
 from planner.web.wizard.owned_checkbox import owned_checkbox

@@ -4,15 +4,6 @@ from typing import Any, ClassVar
 
 from crispy_forms.layout import Div, Layout
 
-from planner.designer.questions.answers import Answers
-from planner.designer.questions.descriptions import SIZE_OR_COUNT
-from planner.designer.questions.pool import has_simple_drives
-from planner.designer.questions.room_limits import NO_DIRECT_CABLES, storage_obstacle
-from planner.designer.questions.shared_storage import OVER_HBAS
-from planner.designer.questions.storage_texts import question_about_type
-from planner.designer.questions.switches import CAN_BE_DIRECT
-from planner.designer.stages.storage import BLOCK_STORAGE, FIRST_VERSION, POOL, has_simple_storage
-from planner.designer.unlike_cards import fits_card_tables
 from planner.engine.core import quantities
 from planner.engine.core.array_types import uses_single_subnet
 from planner.engine.core.formatting import choice as choice_label
@@ -22,6 +13,20 @@ from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.labels import version_name
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.quantities import in_terabytes
+from planner.engine.designer.questions.answers import Answers
+from planner.engine.designer.questions.descriptions import SIZE_OR_COUNT
+from planner.engine.designer.questions.pool import has_simple_drives
+from planner.engine.designer.questions.room_limits import NO_DIRECT_CABLES, storage_obstacle
+from planner.engine.designer.questions.shared_storage import OVER_HBAS
+from planner.engine.designer.questions.storage_texts import question_about_type
+from planner.engine.designer.questions.switches import CAN_BE_DIRECT
+from planner.engine.designer.stages.storage import (
+    BLOCK_STORAGE,
+    FIRST_VERSION,
+    POOL,
+    has_simple_storage,
+)
+from planner.engine.designer.unlike_cards import fits_card_tables
 from planner.engine.schema import StorageArray
 from planner.web.wizard import storage_controllers, storage_drives, storage_hbas
 from planner.web.wizard.array_origin import ArrayOrigin

@@ -2,11 +2,11 @@
 
 from typing import Any
 
-from planner.designer.questions.shared_storage import controllers
-from planner.designer.stages.controllers import STANDBY
 from planner.engine.core.array_types import is_active_passive, is_single_controller_nas
 from planner.engine.core.assumptions import assumed_fields
 from planner.engine.core.guessed_hardware import has_guessed_controllers
+from planner.engine.designer.questions.shared_storage import controllers
+from planner.engine.designer.stages.controllers import STANDBY
 from planner.engine.schema import StorageArray
 from planner.web.wizard.fields import Choice, Option
 from planner.web.wizard.layout import Live

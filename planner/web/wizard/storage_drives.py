@@ -2,11 +2,11 @@
 
 from typing import Any, NamedTuple
 
-from planner.designer.questions.pool import MEDIA, Cache, drive_of
 from planner.engine.core import quantities
 from planner.engine.core.formatting import choice as choice_label
 from planner.engine.core.plan import Plan
 from planner.engine.core.quantities import in_terabytes
+from planner.engine.designer.questions.pool import MEDIA, Cache, drive_of
 from planner.engine.sizing.pool import MAX_DRIVES, NVME, Pool
 from planner.web.wizard.fields import AmountField, select
 from planner.web.wizard.rooms import asked_rooms

@@ -1,10 +1,10 @@
 """The Storage step's questions about HBAs and Fibre Channel switches."""
 
-from planner.designer.answering import answers_of
-from planner.designer.questions.shared_storage import OVER_HBAS, hba_cards, hba_ports
-from planner.designer.stages.switches import switch_names
 from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.designer.answering import answers_of
+from planner.engine.designer.questions.shared_storage import OVER_HBAS, hba_cards, hba_ports
+from planner.engine.designer.stages.switches import switch_names
 from planner.web.wizard.fields import Choice, number_options
 from planner.web.wizard.rooms import asked_rooms
 from planner.web.wizard.step_form import StepForm

@@ -6,12 +6,12 @@ from typing import NamedTuple
 
 from django import forms
 
-from planner.designer.port_traffic import Ports, ports_of, traffic_types
-from planner.designer.questions.cards import Card, card_ports
-from planner.designer.running_cluster import is_description
-from planner.designer.unlike_cards import unlike_nodes
 from planner.engine.core.formatting import plain_text
 from planner.engine.core.plan import Plan
+from planner.engine.designer.port_traffic import Ports, ports_of, traffic_types
+from planner.engine.designer.questions.cards import Card, card_ports
+from planner.engine.designer.running_cluster import is_description
+from planner.engine.designer.unlike_cards import unlike_nodes
 from planner.web.wizard.card_table import CardTable
 from planner.web.wizard.step_form import StepForm
 

@@ -12,13 +12,13 @@ from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_http_methods
 
-from planner.designer.change_request import ChangeRequest, apply_request
-from planner.designer.planned_changes import ChangeError
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.upgrade_methods import in_place_obstacle, reinstallation_reasons
 from planner.engine.change_plan.upgrade_summary import method_statement, upgrade_rounds
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan
+from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.planned_changes import ChangeError
 from planner.web.http import PageRequest
 from planner.web.own_work import save_work
 from planner.web.plan_access import open_plan, plan_page

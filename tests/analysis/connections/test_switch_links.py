@@ -2,7 +2,6 @@
 
 import pytest
 
-from planner.designer.answering import derive
 from planner.engine import plan_json
 from planner.engine.analysis.connections.switch_links import (
     SwitchLink,
@@ -15,6 +14,7 @@ from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.core.merge import merge
 from planner.engine.core.plan_templates import for_other_clients
 from planner.engine.core.renaming import rename_references
+from planner.engine.designer.answering import derive
 from planner.engine.rules.checks.failures.single_points import single_switch
 from tests.sizing.answer_sets import answers_of
 from tests.support.builders import a_plan, a_switch, example

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.failures import Component, failure_matrix, simulate_failure
 from planner.engine.analysis.placement import place_after_failure
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Quorum, Witness
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, example
 

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.failures import components_of
 from planner.engine.analysis.placement import place_all
 from planner.engine.analysis.placement.tolerance import placement_tolerance
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules.checks.vms.vms import not_highly_available
 from planner.engine.schema import ArrayPort, Quorum, Witness
 from tests.analysis.failures.designs import (

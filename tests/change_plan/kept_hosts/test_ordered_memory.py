@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import answers_of, change_answers
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.core.formatting import gib
+from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.rules import check
 from planner.recommendation.considerations import considerations
 from planner.recommendation.search import recommend

@@ -4,7 +4,7 @@ from collections import Counter
 
 import pytest
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from tests.diagrams.cluster.plans import cables_in, failure_of, having, parts, svg_of, texts
 from tests.support.client_designs import client_design
 

@@ -9,7 +9,6 @@ import docx
 import pytest
 from lxml import html
 
-from planner.designer.quick_start import quick_start
 from planner.documents import register_sheets
 from planner.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.documents.acceptance.numbered import numbered_tests
@@ -30,6 +29,7 @@ from planner.documents.content.blocks import Section
 from planner.documents.content.steps import Actions, Caution, Commands, StepBlock
 from planner.documents.html import document_html
 from planner.documents.word.writer import write_word
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.former_wording.released_titles import SUCCESSORS
 from planner.engine.rules import check
 from planner.engine.schema import Interface, Network, Vm

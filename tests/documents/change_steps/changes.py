@@ -4,15 +4,15 @@ from dataclasses import replace
 from functools import cache
 
 import clusterwright
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.planned_changes import (
+from planner.engine.core.baseline import start_change, with_baseline
+from planner.engine.core.paths import change_part, map_parts, with_value
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.planned_changes import (
     add_node,
     replace_array,
     replace_servers,
     upgrade_windows,
 )
-from planner.engine.core.baseline import start_change, with_baseline
-from planner.engine.core.paths import change_part, map_parts, with_value
 from planner.engine.schema import Witness
 from tests.support.running import running_cluster
 

@@ -5,18 +5,18 @@ import re
 import pytest
 
 import clusterwright
-from planner.designer.planned_changes import (
-    add_node,
-    replace_array,
-    replace_servers,
-    upgrade_windows,
-)
 from planner.documents.change_steps import task_steps, way_back_steps
 from planner.documents.change_steps.blanks import LABELS
 from planner.engine.change_plan import change_plan
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.paths import parts_at, with_value
+from planner.engine.designer.planned_changes import (
+    add_node,
+    replace_array,
+    replace_servers,
+    upgrade_windows,
+)
 from tests.documents.change_steps.changes import sound
 from tests.documents.change_steps.reading import steps_of, text_of
 

@@ -4,12 +4,6 @@ import re
 from dataclasses import replace
 from functools import cache
 
-from planner.designer.planned_changes import (
-    add_node,
-    replace_array,
-    replace_servers,
-    upgrade_windows,
-)
 from planner.documents.change_chapters.team_sheets import team_sheets
 from planner.documents.change_chapters.team_values import addresses
 from planner.documents.change_steps import task_steps, way_back_steps
@@ -18,6 +12,12 @@ from planner.documents.printing import build_plan_document
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, map_parts, with_value
+from planner.engine.designer.planned_changes import (
+    add_node,
+    replace_array,
+    replace_servers,
+    upgrade_windows,
+)
 from planner.recommendation import recommend
 from tests.documents.change_steps.changes import change, pool, sound
 from tests.documents.change_steps.test_steps import assert_in_order, text_of

@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.documents.build_steps.move import review_vms
 from planner.documents.chapters.summary_failures import worst_failures
 from planner.documents.content.document_info import DocumentInfo
@@ -17,6 +16,7 @@ from planner.documents.proposal.english.total_outages import total_outages
 from planner.documents.proposal.preparation import prepare, remarks
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.core.paths import with_value
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Requirement
 from tests.support.offers import TODAY, offer_for
 

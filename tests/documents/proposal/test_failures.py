@@ -3,7 +3,6 @@ from datetime import date
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.documents.proposal.english.failures import (
     SOON,
     describe_recovery,
@@ -13,6 +12,7 @@ from planner.documents.proposal.english.failures import (
 from planner.documents.proposal.facts import Facts
 from planner.documents.proposal.failure_lines import failure_lines
 from planner.documents.proposal.failures import open_places
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from tests.analysis.failures.designs import pool, with_arrays
 from tests.analysis.failures.test_common_designs import non_uniform, virtual_san

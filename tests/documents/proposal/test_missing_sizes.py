@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from tests.documents.proposal.test_buyer_figures import whole
 from tests.documents.proposal.test_promises import sections
 

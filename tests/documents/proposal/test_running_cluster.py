@@ -9,13 +9,6 @@ import pytest
 
 import clusterwright
 from planner import cli
-from planner.designer.planned_changes import (
-    add_node,
-    replace_array,
-    replace_servers,
-    upgrade_windows,
-    with_version,
-)
 from planner.documents.content.blocks import Table
 from planner.documents.proposal.english.change_downtime import client_downtime
 from planner.documents.proposal.english.opening import suggested_opening, title
@@ -24,6 +17,13 @@ from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.paths import with_value
+from planner.engine.designer.planned_changes import (
+    add_node,
+    replace_array,
+    replace_servers,
+    upgrade_windows,
+    with_version,
+)
 from planner.engine.offers import offer_json
 from planner.engine.offers.schema import Offer, Option, Phase, Price
 from planner.engine.rules import Level

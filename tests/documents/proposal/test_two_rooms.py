@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import replace_at
+from planner.engine.designer.quick_start import quick_start
 from tests.documents.conftest import example
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.proposal.test_running_cluster import first_table

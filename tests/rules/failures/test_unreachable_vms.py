@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import Level, check
 from planner.recommendation import recommend
 from tests.support.single_failures import single_failures

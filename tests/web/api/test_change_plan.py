@@ -3,8 +3,8 @@
 import json
 
 import clusterwright
-from planner.designer.planned_changes import add_node
 from planner.engine import plan_json
+from planner.engine.designer.planned_changes import add_node
 from planner.models import User
 from tests.support.projects import a_running_project
 from tests.support.stored import now

@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine import plan_json
 from planner.engine.core.paths import replace_at
+from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
 from tests.support.stored import now
 

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.designer.answering import derive
-from planner.designer.reasons import REASONS
 from planner.engine.core.assumptions import assumed_places
+from planner.engine.designer.answering import derive
+from planner.engine.designer.reasons import REASONS
 from planner.engine.schema import Assumption, Client
 from planner.models import Membership
 from planner.services.plans.saving import create_plan, save_plan

@@ -13,10 +13,10 @@ from random import Random
 import pytest
 from django.urls import reverse
 
-from planner.designer.stages.vms import vm_row
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.paths import change_part
 from planner.engine.core.renaming import without_broken_references
+from planner.engine.designer.stages.vms import vm_row
 from planner.services.plans.saving import create_plan, save_with_others
 from tests.second_week.action_counts import PROPERTY
 from tests.support.progress import open_progress

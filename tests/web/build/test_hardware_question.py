@@ -6,8 +6,8 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.designer.answering import derive
 from planner.engine.core.hardware import model_of
+from planner.engine.designer.answering import derive
 from planner.engine.schema import Certification, Processor
 from planner.services import library
 from planner.services.plans.saving import create_plan, save_plan

@@ -9,10 +9,10 @@ import openpyxl
 import pytest
 from django.urls import reverse
 
-from planner.designer.answering import answers_of, change_answers
-from planner.designer.quick_start import quick_start
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
+from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import MaintenanceWindow, MigrationChoices, OwnWork
 from planner.services.plans.saving import create_plan
 from planner.vmware.listed_waves import listed_waves

@@ -4,10 +4,10 @@ import pytest
 from django.urls import reverse
 
 from clusterwright import quick_start
-from planner.designer import planned_changes
 from planner.engine.change_plan import change_plan
 from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.stored_baseline import starts_from
+from planner.engine.designer import planned_changes
 from planner.engine.rules import check
 from planner.models import Guest, Question
 from planner.recommendation import recommend

@@ -7,8 +7,8 @@ import openpyxl
 import pytest
 from django.urls import reverse
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import replace_at
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.schema import Price
 from planner.models import Guest

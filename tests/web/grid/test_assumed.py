@@ -9,8 +9,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.designer.answering import derive
 from planner.engine.core.assumptions import assumed_places
+from planner.engine.designer.answering import derive
 from planner.engine.schema import Assumption
 from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.several_clusters import addresses_used_twice
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Cluster, Storage, StorageArray, Switch
 from planner.models import LibraryEntry, Plan as PlanRow
 from planner.services.plans.saving import create_plan

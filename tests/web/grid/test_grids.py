@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.designer.design import design
-from planner.designer.quick_start import quick_start
 from planner.engine.analysis.connections.direct_cables import direct_partners
+from planner.engine.designer.design import design
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.importers.text_tables import parse_pasted_cells
 from planner.engine.schema import Nic, Site, Storage, Vm, VmDisk, Volume
 from planner.services.plans.saving import create_plan

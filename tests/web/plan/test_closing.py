@@ -8,7 +8,7 @@ import time_machine
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import MaintenanceWindow, MigrationChoices
 from planner.models import Project
 from planner.services import approval, sharing

@@ -7,11 +7,11 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
-from planner.designer.answering import derive
-from planner.designer.questions.answers import default_answers
-from planner.designer.quick_start import quick_start
 from planner.engine.core.assumptions import confirm
 from planner.engine.core.paths import replace_at
+from planner.engine.designer.answering import derive
+from planner.engine.designer.questions.answers import default_answers
+from planner.engine.designer.quick_start import quick_start
 from planner.models import Export, Membership, Plan as PlanRow
 from planner.services import jobs
 from planner.services.documents import exports

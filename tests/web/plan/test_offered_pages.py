@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.importers.vms.files import read_inventory
 from planner.services.moves import change_settings
 from planner.services.offers.first_offer import create_first_offer

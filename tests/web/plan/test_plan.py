@@ -8,12 +8,12 @@ from uuid import UUID
 import pytest
 from django.urls import reverse
 
-from planner.designer.answering import derive
-from planner.designer.questions.answers import Answers
-from planner.designer.quick_start import quick_start
-from planner.designer.stages.vms import vm_row
 from planner.engine import rules
 from planner.engine.core.formatting import pluralize
+from planner.engine.designer.answering import derive
+from planner.engine.designer.questions.answers import Answers
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.designer.stages.vms import vm_row
 from planner.engine.schema import CapacityPolicy, Certification, Storage
 from planner.models import Guest, Membership
 from planner.services.approval import request_review

@@ -7,8 +7,8 @@ from functools import partial
 import pytest
 from django.urls import reverse
 
-from planner.designer.answering import derive
 from planner.engine import plan_json
+from planner.engine.designer.answering import derive
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot

@@ -3,8 +3,8 @@
 import pytest
 from django.urls import reverse
 
-from planner.designer.answering import derive
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.answering import derive
+from planner.engine.designer.quick_start import quick_start
 from planner.services.approval import request_review
 from planner.services.plans.saving import create_plan
 from planner.services.plans.verdicts import report_of

@@ -3,8 +3,8 @@
 import pytest
 from django.urls import reverse
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import with_value
+from planner.engine.designer.quick_start import quick_start
 from planner.services.offers.options import options_of
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan

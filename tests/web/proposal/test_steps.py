@@ -6,8 +6,8 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import map_parts
+from planner.engine.designer.quick_start import quick_start
 from planner.models import Offer as StoredOffer, Plan as PlanRow
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer

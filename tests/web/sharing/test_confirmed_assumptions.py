@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.test import Client
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import map_parts
+from planner.engine.designer.quick_start import quick_start
 from planner.models import ClientReply
 from planner.services.plans.saving import create_plan
 from tests.support.jobs import client_link, editing_guest, open_link, open_page

@@ -7,7 +7,7 @@ from django.test import Client
 from django.urls import reverse
 from lxml import html
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.models import ShareLink
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan

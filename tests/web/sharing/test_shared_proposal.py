@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.text import slugify
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers import offer_json
 from planner.engine.offers.prices import total, vat
 from planner.engine.offers.schema import Migration, MoveWave

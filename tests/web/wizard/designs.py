@@ -4,9 +4,9 @@ import json
 import re
 from pathlib import Path
 
-from planner.designer.port_traffic import TRAFFIC
-from planner.designer.quick_start import quick_start
 from planner.engine.core.value_changes import changes
+from planner.engine.designer.port_traffic import TRAFFIC
+from planner.engine.designer.quick_start import quick_start
 
 FOLDER = Path(__file__).parents[2] / "designer" / "designs"
 EXAMPLE_VMS = ("Small", "Medium", "Large")

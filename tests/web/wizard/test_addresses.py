@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
 from tests.support.running import running_cluster
 from tests.support.stored import now

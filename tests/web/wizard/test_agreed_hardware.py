@@ -3,9 +3,9 @@
 import pytest
 from django.urls import reverse
 
-from planner.designer.quick_start import quick_start
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import Level, check
 from planner.services.plans.designing import held_back
 from planner.services.plans.today import create_project

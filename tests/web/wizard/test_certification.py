@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.nic_cards import card_model
-from planner.designer.quick_start import quick_start
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.paths import map_parts, replace_at, with_value
+from planner.engine.designer.nic_cards import card_model
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.schema import Certification
 from planner.web.wizard.certification import models_of

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import replace_at
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import RULES, check
 from planner.web.wizard.checks import checks_for
 from planner.web.wizard.steps import BY_SLUG

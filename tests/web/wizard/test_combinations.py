@@ -5,8 +5,8 @@ from random import Random
 import pytest
 from django.utils import timezone
 
-from planner.designer.quick_start import quick_start
 from planner.engine.comparison.changed_values import changed_values
+from planner.engine.designer.quick_start import quick_start
 from tests.support.generated import count_cases
 from tests.support.stored import now
 from tests.web.wizard.pages import STEPS, open_step

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import with_value
+from planner.engine.designer.quick_start import quick_start
 from planner.models import Membership
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import OfferConflictError, read_offer, save_offer

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.models import Nic
 from planner.services.plans.stored_plan import snapshot
 from planner.web.wizard.steps import WITH_QUESTIONS

@@ -5,11 +5,11 @@ from ipaddress import ip_network
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.hardware import change_parts
 from planner.engine.core.paths import replace_at
 from planner.engine.core.plan import Plan
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.schema import Vm, VmDisk
 from planner.models import Guest

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import with_value
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import RULES
 from planner.models import Plan as PlanRow
 from planner.services.releases import release_plan

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import replace_at, with_value
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.schema import Certification
 from tests.support.stored import now

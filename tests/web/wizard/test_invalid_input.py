@@ -4,7 +4,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step, visit

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.designer.answering import answers_of
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.answering import answers_of
+from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.stored_plan import snapshot
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.kept_hosts import existing_hosts, kept_hosts, other_nodes
+from planner.engine.designer.quick_start import quick_start
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step

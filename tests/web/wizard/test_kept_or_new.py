@@ -4,11 +4,11 @@ from functools import cache
 
 import pytest
 
-from planner.designer.change_request import ChangeRequest, apply_request
-from planner.designer.planned_changes import add_node, replace_servers
 from planner.engine.comparison.planned_values import planned_values
 from planner.engine.core.baseline import devices, existing_device, retired_devices, start_change
 from planner.engine.core.paths import with_value
+from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.planned_changes import add_node, replace_servers
 from planner.engine.offers.pieces import pieces
 from planner.services.plans.sent_marks import with_marked_replacements
 from planner.services.plans.today import create_project

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.designer.questions.shared_storage import controllers
+from planner.engine.designer.questions.shared_storage import controllers
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step
 

@@ -4,12 +4,12 @@ import re
 
 import pytest
 
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import quick_start
 from planner.engine import plan_json
 from planner.engine.analysis.capacity.owned_licenses import unlicensed_cores
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.paths import change_part
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import OwnedLicenses
 from tests.support.licenses import ASSURED, cluster, owning, running
 from tests.support.stored import now

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import RULES, Level, check
 from planner.engine.schema import AcceptedFinding
 from planner.web.wizard import summaries

@@ -5,10 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.designer.answering import derive
-from planner.designer.questions.answer_file import read_answers
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.answering import derive
+from planner.engine.designer.questions.answer_file import read_answers
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import MigrationChoices, OldHost, Processor
 from planner.web.wizard.host_table import MAX_ROWS
 from tests.support.exports import rvtools, vm_row

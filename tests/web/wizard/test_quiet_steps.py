@@ -3,7 +3,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
 from planner.web.navigation import DETAILS
 from tests.support.jobs import open_page, three_nic_plan

@@ -4,7 +4,7 @@ from functools import cache
 
 import pytest
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from planner.web.wizard.networking import NetworkingForm
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step

@@ -3,8 +3,8 @@
 import pytest
 from django.urls import reverse
 
-from planner.designer.quick_start import quick_start
 from planner.engine.core.paths import with_value
+from planner.engine.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow
 from planner.recommendation.declining import with_declined
 from planner.services.plans.stored_plan import snapshot

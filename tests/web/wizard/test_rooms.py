@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.designer.questions.question import AnswersError
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.quick_start import quick_start
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.designer.quick_start import quick_start
+from planner.engine.designer.quick_start import quick_start
 from tests.support.stored import now
 from tests.web.wizard.pages import browser_of, open_step, step_after
 

@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.designer.answering import derive
-from planner.designer.quick_start import quick_start
 from planner.engine import plan_json
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.limits import MAX_VMS, MAX_VOLUMES
+from planner.engine.designer.answering import derive
+from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.schema import CapacityPolicy, Vm, VmDisk
 from planner.models import Plan as PlanRow
