@@ -9,7 +9,10 @@ import sys
 from collections.abc import Iterator, Sequence
 
 from clusterwright.dates import day_of
-from planner.as_built import (
+from planner.cli.files import UnusableError, errors_about, read_bytes, read_plan, write_output
+from planner.cli.options import add_format_option
+from planner.engine import plan_json
+from planner.engine.as_built import (
     NOT_VISIBLE,
     AsBuilt,
     Note,
@@ -17,9 +20,6 @@ from planner.as_built import (
     compare_with_cluster,
     summary,
 )
-from planner.cli.files import UnusableError, errors_about, read_bytes, read_plan, write_output
-from planner.cli.options import add_format_option
-from planner.engine import plan_json
 from planner.engine.core.formatting import LEVEL_WORDS
 from planner.engine.core.plan import Plan
 from planner.engine.importers.cluster_report import (

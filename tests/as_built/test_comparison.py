@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.as_built import OtherClusterError, compare_with_cluster, take_over, with_history
+from planner.engine.as_built import OtherClusterError, compare_with_cluster, take_over, with_history
 from planner.engine.core.plan import at_least
 from planner.engine.importers.cluster_report import new_plan, read_cluster_report
 from planner.engine.plan_json import dumps, loads

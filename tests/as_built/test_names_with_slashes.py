@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.as_built import compare_with_cluster
 from planner.engine import plan_json
+from planner.engine.as_built import compare_with_cluster
 from planner.engine.core.paths import find_part
 from planner.engine.importers.cluster_report import new_plan
 from tests.support.builders import example

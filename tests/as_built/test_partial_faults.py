@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.as_built import compare_with_cluster
+from planner.engine.as_built import compare_with_cluster
 from tests.support.builders import example
 from tests.support.cluster_reports import differences, parsed, report_of, rows
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.as_built import compare_with_cluster
+from planner.engine.as_built import compare_with_cluster
 from planner.engine.importers.cluster_report import new_plan
 from planner.engine.schema import Drive, Site
 from tests.support.builders import example

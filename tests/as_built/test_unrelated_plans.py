@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.as_built import compare_with_cluster, take_over
 from planner.engine import plan_json
+from planner.engine.as_built import compare_with_cluster, take_over
 from planner.engine.core.plan import at_least
 from planner.engine.importers.cluster_report import read_cluster_report
 from tests.designs import DESIGNS

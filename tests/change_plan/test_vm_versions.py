@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.as_built import compare_with_cluster
 from planner.documents.change_steps.procedures import procedure
+from planner.engine.as_built import compare_with_cluster
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.states import edited
 from planner.engine.core.baseline import start_change

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.as_built import OtherClusterError, compare_with_cluster
 from planner.engine import plan_json
+from planner.engine.as_built import OtherClusterError, compare_with_cluster
 from planner.engine.importers.cluster_report import (
     NotAClusterReportError,
     lay_over,

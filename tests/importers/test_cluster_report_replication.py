@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.as_built.comparison import compare_with_cluster
 from planner.engine.analysis.recovery import recovery_groups
+from planner.engine.as_built.comparison import compare_with_cluster
 from planner.engine.importers.cluster_report import lay_over, new_plan
 from planner.engine.rules import check
 from planner.engine.schema import RecoveryGroup

@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.as_built import deviations, sentences
 from planner.cli import column_option
 from planner.documents.chapters.configuration import names_text
+from planner.engine.as_built import deviations, sentences
 from planner.engine.comparison.change_lines import item_name
 from planner.engine.comparison.changes import changes
 from planner.engine.core import labels

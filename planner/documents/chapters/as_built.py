@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 
-from planner.as_built import NOT_VISIBLE, AsBuilt, Deviation, summary
 from planner.documents.confirmed_values import has_assumed_values, remaining_assumptions
 from planner.documents.content.blocks import (
     Block,
@@ -17,6 +16,7 @@ from planner.documents.content.blocks import (
 from planner.documents.content.document_info import DocumentInfo
 from planner.documents.content.groups import make_grouped_table
 from planner.engine import plan_json
+from planner.engine.as_built import NOT_VISIBLE, AsBuilt, Deviation, summary
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.formatting import LEVEL_WORDS, and_list, day
 from planner.engine.core.grouping import by_key

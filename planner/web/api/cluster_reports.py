@@ -9,8 +9,8 @@ from django.shortcuts import get_object_or_404
 from ninja import Query, Router, Schema, Status
 from ninja.errors import HttpError
 
-from planner.as_built.process import RefusedReportError, plan_as_read
 from planner.engine import plan_json
+from planner.engine.as_built.process import RefusedReportError, plan_as_read
 from planner.engine.importers.cluster_report import NotAClusterReportError
 from planner.models import Action, ClusterReport
 from planner.services import cluster_reports

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from planner.as_built.results import ChangedValue
+from planner.engine.as_built.results import ChangedValue
 from planner.engine.core.paths import copy_value, find_value, names_in
 from planner.engine.core.plan import Plan
 from planner.engine.core.rename_detection import LISTS, apply_renames

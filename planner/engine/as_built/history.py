@@ -3,7 +3,7 @@
 import re
 from dataclasses import replace
 
-from planner.as_built.results import AsBuilt, Deviation, Note
+from planner.engine.as_built.results import AsBuilt, Deviation, Note
 
 
 def with_history(result: AsBuilt, before: AsBuilt | None) -> AsBuilt:

@@ -1,6 +1,6 @@
 """Finds the build script or writes the PowerShell command that restores a planned value."""
 
-from planner.as_built.classification import (
+from planner.engine.as_built.classification import (
     ENFORCED,
     TRAFFIC_CLASSES,
 )

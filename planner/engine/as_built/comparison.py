@@ -6,7 +6,8 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from planner.as_built.classification import (
+from planner.engine import schema
+from planner.engine.as_built.classification import (
     CHANGED,
     RESIZED,
     UNEVEN,
@@ -14,16 +15,15 @@ from planner.as_built.classification import (
     is_deviation,
     qualified_field,
 )
-from planner.as_built.copied_values import copy_values
-from planner.as_built.deviations import (
+from planner.engine.as_built.copied_values import copy_values
+from planner.engine.as_built.deviations import (
     Draft,
     draft_of_remark,
     draft_of_uneven,
     drafts_of_changes,
     remark_key,
 )
-from planner.as_built.results import AsBuilt, ChangedValue, Deviation, Note
-from planner.engine import schema
+from planner.engine.as_built.results import AsBuilt, ChangedValue, Deviation, Note
 from planner.engine.comparison import Change, changes, compare_findings, new_names
 from planner.engine.comparison.change_lines import section_of_change
 from planner.engine.comparison.changes import ORDER

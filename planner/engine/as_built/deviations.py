@@ -10,7 +10,7 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from planner.as_built.classification import (
+from planner.engine.as_built.classification import (
     CHANGED,
     ENFORCED,
     HARDWARE,
@@ -23,9 +23,9 @@ from planner.as_built.classification import (
     is_increase,
     qualified_field,
 )
-from planner.as_built.commands import quote_powershell, restoring_command, restoring_script
-from planner.as_built.results import ChangedValue
-from planner.as_built.sentences import place_text, planned_text, value_sentence
+from planner.engine.as_built.commands import quote_powershell, restoring_command, restoring_script
+from planner.engine.as_built.results import ChangedValue
+from planner.engine.as_built.sentences import place_text, planned_text, value_sentence
 from planner.engine.comparison.change_lines import item_kind, item_name
 from planner.engine.comparison.changes import Change
 from planner.engine.core.formatting import join_names, labelled_values, pluralize, value_text

@@ -8,10 +8,10 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from planner.as_built.comparison import OtherClusterError, compare_with_cluster, take_over
-from planner.as_built.history import with_history
-from planner.as_built.results import AsBuilt, ChangedValue
 from planner.engine import plan_json, sandbox
+from planner.engine.as_built.comparison import OtherClusterError, compare_with_cluster, take_over
+from planner.engine.as_built.history import with_history
+from planner.engine.as_built.results import AsBuilt, ChangedValue
 from planner.engine.core.plan import Plan
 from planner.engine.importers.cluster_report import (
     ClusterReport,
