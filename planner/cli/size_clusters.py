@@ -8,8 +8,8 @@ from planner.engine.core.formatting import pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.sizing.export_sizing import ExportSizing
 from planner.engine.sizing.server_choice import ServerChoice
-from planner.vmware.clusters import group_names
-from planner.vmware.move_settings import Pools, SplitBy
+from planner.engine.vmware.clusters import group_names
+from planner.engine.vmware.move_settings import Pools, SplitBy
 
 
 @dataclass(frozen=True, slots=True)

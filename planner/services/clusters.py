@@ -7,16 +7,16 @@ from django.db import transaction
 from planner.engine.analysis.capacity.owned_licenses import divide_licenses
 from planner.engine.core.baseline import without_baseline
 from planner.engine.core.plan import Plan
+from planner.engine.vmware.clusters import plan_of_cluster, split_export
+from planner.engine.vmware.move_settings import ClusterSplit
+from planner.engine.vmware.split_hardware import with_hardware_still_kept
+from planner.engine.vmware.split_migration import with_share_of_migration
 from planner.models import Plan as PlanRow, User
 from planner.services.import_vms import finish_import, imported_vms
 from planner.services.move_overview import move_overview
 from planner.services.moves import copy_move
 from planner.services.offers.schedule import saved_offer
 from planner.services.plans.saving import create_plan
-from planner.vmware.clusters import plan_of_cluster, split_export
-from planner.vmware.move_settings import ClusterSplit
-from planner.vmware.split_hardware import with_hardware_still_kept
-from planner.vmware.split_migration import with_share_of_migration
 
 
 @transaction.atomic

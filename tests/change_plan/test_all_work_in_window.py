@@ -13,7 +13,7 @@ from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Offer
 from planner.engine.schema import OwnTask, TaskEdit
-from planner.vmware.task_calendar import task_calendar
+from planner.engine.vmware.task_calendar import task_calendar
 from tests.change_plan.own_work import with_work
 from tests.change_plan.replacements import replacement
 from tests.change_plan.test_dates import MARCH, SATURDAYS, memory_upgrade, migration

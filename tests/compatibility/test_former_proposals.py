@@ -16,12 +16,12 @@ from planner.engine.offers.phases import MIGRATION
 from planner.engine.offers.placeholders import map_standard_texts
 from planner.engine.offers.schema import Goal, Offer, Phase, Piece
 from planner.engine.offers.stored_texts import CLAUSES, with_current_wording
+from planner.engine.vmware.costs import ITEMS
+from planner.engine.vmware.team_prices import find_listed_cost
 from planner.services.offer_defaults import find_list_price, new_offer
 from planner.services.offers.storing import create_offer
 from planner.services.offers.work_estimates import comparable_job
 from planner.services.plans.saving import create_plan
-from planner.vmware.costs import ITEMS
-from planner.vmware.team_prices import find_listed_cost
 from tests.compatibility.former_wording import former
 from tests.documents.conftest import INFO
 from tests.support.builders import example

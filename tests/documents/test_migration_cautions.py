@@ -16,8 +16,8 @@ from planner.engine.core.formatting import date, hours
 from planner.engine.core.paths import with_value
 from planner.engine.core.working_days import DAY
 from planner.engine.schema import MaintenanceWindow, OldHost, VmDisk
-from planner.vmware.task_calendar import task_calendar
-from planner.vmware.wave_workbook import wave_workbook
+from planner.engine.vmware.task_calendar import task_calendar
+from planner.engine.vmware.wave_workbook import wave_workbook
 from tests.change_plan.migrations import migration, servers, vm, with_work
 from tests.change_plan.replacements import replacement
 from tests.documents.proposal.test_promises import sections, text_of

@@ -12,7 +12,7 @@ from planner.engine.analysis.failures import failure_matrix
 from planner.engine.change_plan import change_plan
 from planner.engine.core.project_dates import Milestone
 from planner.engine.rules import check
-from planner.vmware.task_calendar import task_calendar
+from planner.engine.vmware.task_calendar import task_calendar
 from tests.documents.proposal.test_promises import INFO, text_of
 from tests.support.printed_jobs import FC, ISCSI, changed, migration, new_cluster, replacement
 from tests.support.requests import plan_text

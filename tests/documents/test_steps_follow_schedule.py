@@ -18,7 +18,7 @@ from planner.documents.prerequisites import prerequisites
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.rules import check
-from planner.vmware.task_calendar import task_calendar
+from planner.engine.vmware.task_calendar import task_calendar
 from tests.change_plan.migrations import migration, vm, with_work
 from tests.change_plan.test_even_waves import (
     LARGE_FIRST,

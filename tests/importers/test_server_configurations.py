@@ -4,7 +4,7 @@ import pytest
 
 from planner.engine.importers.hardware_list import FaultyListError
 from planner.engine.importers.server_list import read_servers
-from planner.vmware.move_settings import MoveSettings
+from planner.engine.vmware.move_settings import MoveSettings
 from planner.web.move.forms import ServersForm
 
 CONFIGURATIONS = b"""Model,CPU,RAM,Price

@@ -25,8 +25,8 @@ from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.old_hosts import without_vacated_hosts
 from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.schema import MigrationChoices, OldHost, Processor, VmSource
-from planner.vmware.existing_vms import without_other_vms
-from planner.vmware.split_migration import with_share_of_migration
+from planner.engine.vmware.existing_vms import without_other_vms
+from planner.engine.vmware.split_migration import with_share_of_migration
 from tests.support.builders import a_plan, a_vm
 from tests.support.kept_hosts import one_kept_host
 from tests.support.workbooks import workbook

@@ -7,6 +7,7 @@ import pytest
 from planner.engine.core.price_list import ListedPrice
 from planner.engine.offers import offer_json
 from planner.engine.offers.prices import all_totals
+from planner.engine.vmware.costs import ITEMS
 from planner.models import Review
 from planner.services.approval import answer_review, request_review
 from planner.services.offers.approved_totals import draft_approvals, explain_lapse
@@ -14,7 +15,6 @@ from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.today import create_project
 from planner.services.prices import list_digest, price_list, save_price_list
-from planner.vmware.costs import ITEMS
 from tests.orders.deal import Deal
 from tests.second_week.projects import from_vmware
 from tests.support.pages import form_data

@@ -41,10 +41,10 @@ from planner.engine.importers.table_export import ExportTable, write_table
 from planner.engine.importers.text_tables import unescape_formula
 from planner.engine.schema import Client
 from planner.engine.schema.fields import one_line, printable_text
+from planner.engine.vmware.task_calendar import task_calendar
 from planner.paths import PACKAGE
 from planner.services import mail
 from planner.services.plans.saving import create_plan
-from planner.vmware.task_calendar import task_calendar
 from planner.web.design.failure_chart import Drawing
 from planner.web.http import file_headers
 from planner.web.request_log import LineFormatter, NoSecrets

@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.engine.schema import Vm
-from planner.vmware.clusters import (
+from planner.engine.vmware.clusters import (
     ClusterComparison,
     ClusterPart,
     group_names,
@@ -15,7 +15,7 @@ from planner.vmware.clusters import (
     split_export,
     split_vms,
 )
-from planner.vmware.move_settings import ClusterSplit, Pools
+from planner.engine.vmware.move_settings import ClusterSplit, Pools
 from tests.sizing.test_server_choice import PRICES, a_cluster, a_server
 
 BY_CLUSTER = ClusterSplit(by="cluster")

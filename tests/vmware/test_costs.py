@@ -25,9 +25,16 @@ from planner.engine.sizing.prices import (
     Price as CostPrice,
 )
 from planner.engine.sizing.server_choice import compare_servers
+from planner.engine.vmware.costs import (
+    LINES,
+    TERMS,
+    CostFacts,
+    RunningCosts,
+    cores_billed,
+    vmware_cores,
+)
+from planner.engine.vmware.move_settings import CostSettings
 from planner.services.offers.migration import running_costs
-from planner.vmware.costs import LINES, TERMS, CostFacts, RunningCosts, cores_billed, vmware_cores
-from planner.vmware.move_settings import CostSettings
 from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload
 from tests.sizing.worked_examples import LARGE as LARGE_VMS
 

@@ -16,6 +16,7 @@ from planner.engine.offers.schema import Offer
 from planner.engine.schema import MaintenanceWindow, MigrationChoices, VmSource
 from planner.engine.schema.migration import MAX_ROLLBACK_DAYS
 from planner.engine.schema.work import MAX_COPY_RATE, Weekday
+from planner.engine.vmware.existing_vms import ExistingVms, existing_vms
 from planner.models import Plan as PlanRow
 from planner.services.former_moves.schedule import THURSDAY
 from planner.services.former_moves.settings import USUAL, WaveSettings, wave_settings
@@ -24,7 +25,6 @@ from planner.services.import_vms import imported_vms
 from planner.services.moves import stored_move
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.designing import is_committed
-from planner.vmware.existing_vms import ExistingVms, existing_vms
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

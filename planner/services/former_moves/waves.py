@@ -16,6 +16,7 @@ from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.scenario import is_from_hyper_v
 from planner.engine.offers.schedule import calendar, scale_migration, with_dates
 from planner.engine.offers.schema import Offer
+from planner.engine.vmware.costs import cores_billed
 from planner.models import Plan as PlanRow
 from planner.services.former_moves.groups import propose_groups
 from planner.services.former_moves.packing import plan_waves
@@ -23,7 +24,6 @@ from planner.services.former_moves.schedule import MovePeriod, wave_days
 from planner.services.former_moves.settings import WaveSettings
 from planner.services.moves import StoredMove
 from planner.services.offers.released import released_offer
-from planner.vmware.costs import cores_billed
 
 MAX_NAMED = 2  # groups listed in a wave's name
 COPIED_IN_ADVANCE = ("wac", "guest")

@@ -11,12 +11,12 @@ from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.engine.core.formatting import and_list, join_names, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.vmware.clusters import DATABASES
+from planner.engine.vmware.move_overview import MoveOverview
+from planner.engine.vmware.move_settings import ClusterSplit, SplitBy
+from planner.engine.vmware.split_hardware import hosts_no_longer_kept, kept_equipment
 from planner.services.clusters import create_clusters
 from planner.services.moves import change_settings
-from planner.vmware.clusters import DATABASES
-from planner.vmware.move_overview import MoveOverview
-from planner.vmware.move_settings import ClusterSplit, SplitBy
-from planner.vmware.split_hardware import hosts_no_longer_kept, kept_equipment
 from planner.web.http import PageRequest
 from planner.web.move.overview import overview_of, page_context
 from planner.web.plan_access import open_plan, plan_page, recoverable_form_page

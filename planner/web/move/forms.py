@@ -25,7 +25,7 @@ from planner.engine.schema import CapacityPolicy
 from planner.engine.sizing.measured_use import BASES, measured_uses
 from planner.engine.sizing.node_count import USUAL_RATIOS
 from planner.engine.sizing.prices import DATACENTER, STANDARD, Price
-from planner.vmware.move_settings import CostSettings, MoveSettings, Pools
+from planner.engine.vmware.move_settings import CostSettings, MoveSettings, Pools
 from planner.web.forms.fields import ParsedField, amount_field, integer_field, show_number
 from planner.web.forms.part_form import render_unit_label
 from planner.web.forms.upload_form import UploadForm

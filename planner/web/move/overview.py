@@ -2,9 +2,9 @@
 
 from typing import Any
 
+from planner.engine.vmware.move_overview import MoveOverview
 from planner.services.move_overview import move_overview
 from planner.services.moves import StoredMove
-from planner.vmware.move_overview import MoveOverview
 from planner.web.plan_access import OpenedPlan
 
 

@@ -14,7 +14,7 @@ from planner.engine.core.quantities import RENEWAL_MONTHS
 from planner.engine.offers.schema import ComparedPrice, Comparison
 from planner.engine.sizing.prices import MIN_ORDER_PAGE, Price
 from planner.engine.vm_moves.choices import choices_of
-from planner.vmware.costs import (
+from planner.engine.vmware.costs import (
     ITEMS,
     LINES,
     MIN_CORES_PER_ORDER,
@@ -25,8 +25,8 @@ from planner.vmware.costs import (
     RunningCosts,
     cores_billed,
 )
-from planner.vmware.move_overview import MoveOverview
-from planner.vmware.saved_comparison import comparison_in
+from planner.engine.vmware.move_overview import MoveOverview
+from planner.engine.vmware.saved_comparison import comparison_in
 from planner.web.forms.fields import ParsedField, amount_field, integer_field, show_number
 
 ASSUMPTIONS = (

@@ -25,6 +25,10 @@ from planner.engine.offers.phases import MIGRATION
 from planner.engine.offers.schema import MoveCost, Offer
 from planner.engine.offers.task_dates import published_task_dates
 from planner.engine.sizing.restarts import with_servers
+from planner.engine.vmware.costs import ITEMS, LINES, RunningCosts, of_years
+from planner.engine.vmware.move_overview import MoveOverview
+from planner.engine.vmware.saved_comparison import with_comparison
+from planner.engine.vmware.team_prices import prices_from_settings
 from planner.models import Plan as PlanRow
 from planner.services.move_overview import is_from_vmware
 from planner.services.moves import stored_move
@@ -35,10 +39,6 @@ from planner.services.offers.finished_tasks import option_progress
 from planner.services.offers.migration import costs_in, running_costs
 from planner.services.offers.options import plan_for_offer, plans_of_options
 from planner.services.offers.storing import current_offer, read_offer
-from planner.vmware.costs import ITEMS, LINES, RunningCosts, of_years
-from planner.vmware.move_overview import MoveOverview
-from planner.vmware.saved_comparison import with_comparison
-from planner.vmware.team_prices import prices_from_settings
 from planner.web.http import PageRequest
 from planner.web.proposal.access import OpenedProposal
 from planner.web.proposal.cost_form import CostForm

@@ -26,13 +26,13 @@ from planner.engine.vm_moves.obstacles import (
     summarize_obstacles,
 )
 from planner.engine.vm_moves.rows import used_gib
+from planner.engine.vmware.existing_vms import without_totals
+from planner.engine.vmware.move_overview import MoveOverview
+from planner.engine.vmware.move_settings import MoveSettings
 from planner.services.import_vms import add_physical_servers, count_vms
 from planner.services.move_overview import is_from_vmware
 from planner.services.moves import StoredMove, change_settings, stored_move
 from planner.services.plans.revisions import plan_as_of
-from planner.vmware.existing_vms import without_totals
-from planner.vmware.move_overview import MoveOverview
-from planner.vmware.move_settings import MoveSettings
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest

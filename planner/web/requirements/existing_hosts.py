@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from planner.engine.core.formatting import and_list
 from planner.engine.importers.vms.inventory import SourceHost
-from planner.vmware.costs import cores_billed
+from planner.engine.vmware.costs import cores_billed
 
 ALL_HOSTS = "All"
 

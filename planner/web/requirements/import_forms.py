@@ -22,7 +22,7 @@ from planner.engine.importers.vms.physical_servers import (
     read_physical_servers,
 )
 from planner.engine.importers.vms.selection import LEFT_OUT, POWER, ImportChoices, exclusion_check
-from planner.vmware.existing_vms import CountRules
+from planner.engine.vmware.existing_vms import CountRules
 from planner.web.forms.upload_form import FilesField, FilesInput, UploadForm
 from planner.web.list_preview import posted_files
 from planner.web.rate_limits import within_limit

@@ -27,9 +27,9 @@ from planner.engine.core.quantities import SERVER_CORES, SERVER_MEMORY
 from planner.engine.importers.dates import read_date
 from planner.engine.importers.table_export import CONTENT_TYPES, ExportTable, write_table
 from planner.engine.sizing.prices import DAYS_CURRENT
+from planner.engine.vmware.costs import ITEMS
 from planner.models import ALLOWED, Action, Team
 from planner.services import prices
-from planner.vmware.costs import ITEMS
 from planner.web.forms.fields import ParsedField, read_count, show_number
 from planner.web.grid.row_form import RowForm
 from planner.web.grid.row_grid import RowGrid

@@ -11,7 +11,7 @@ from django.core import serializers
 from django.test import Client
 from django.test.utils import setup_test_environment
 from django.utils import timezone
-from planner.vmware.move_groups import Application
+from planner.engine.vmware.move_groups import Application
 
 from clusterwright import quick_start
 from planner import __version__, models

@@ -22,7 +22,7 @@ from planner.engine.offers.clauses import Clause
 from planner.engine.offers.phases import PHASES
 from planner.engine.offers.schema import Migration, MoveWave, Offer, Scope
 from planner.engine.schema import TaskEdit
-from planner.vmware.listed_waves import listed_waves
+from planner.engine.vmware.listed_waves import listed_waves
 from tests.change_plan.migrations import with_work
 from tests.documents.proposal.test_own_tasks import client_page
 from tests.documents.proposal.test_promises import INFO, sections, text_of

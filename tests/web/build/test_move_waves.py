@@ -14,9 +14,9 @@ from planner.engine.core.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import MaintenanceWindow, MigrationChoices, OwnWork
+from planner.engine.vmware.listed_waves import listed_waves
+from planner.engine.vmware.task_calendar import task_calendar
 from planner.services.plans.saving import create_plan
-from planner.vmware.listed_waves import listed_waves
-from planner.vmware.task_calendar import task_calendar
 from tests.services.test_started_migration import tick
 from tests.support.stored import now
 from tests.web.wizard.pages import visit

@@ -13,11 +13,11 @@ from planner.engine.importers.vms.files import read_inventory
 from planner.engine.importers.vms.inventory import SourceHost
 from planner.engine.offers.move_costs import OFFERED
 from planner.engine.offers.prices import total
+from planner.engine.vmware.existing_vms import CountRules
 from planner.services.moves import change_settings
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.prices import list_digest, save_price_list
-from planner.vmware.existing_vms import CountRules
 from tests.support.builders import EXAMPLES, a_plan
 from tests.support.exports import HOSTS, INFO, rvtools, vm_row
 from tests.support.pages import form_data

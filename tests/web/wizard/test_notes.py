@@ -9,7 +9,7 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.importers.vms.merge import MergeResult
 from planner.engine.offers.schema import Offer, Option
-from planner.vmware.existing_vms import CountRules, with_counted_vms, with_powered_off
+from planner.engine.vmware.existing_vms import CountRules, with_counted_vms, with_powered_off
 from planner.web.wizard.storage_need import describe_need
 from planner.web.wizard.vm_totals import estimate_vcpus
 from tests.support.stored import now

@@ -27,7 +27,7 @@ from planner.engine.sizing.server_choice import (
 )
 from planner.engine.sizing.vms import is_sized
 from planner.engine.vm_moves.obstacles import ObstacleLevel, summarize_obstacles
-from planner.vmware.clusters import (
+from planner.engine.vmware.clusters import (
     ClusterComparison,
     ClusterPart,
     best_of,
@@ -35,9 +35,9 @@ from planner.vmware.clusters import (
     size_cluster,
     split_vms,
 )
-from planner.vmware.costs import CostFacts, RunningCosts, cores_billed, vmware_cores
-from planner.vmware.existing_vms import ExistingVms
-from planner.vmware.move_settings import ClusterSplit, MoveSettings, SplitBy
+from planner.engine.vmware.costs import CostFacts, RunningCosts, cores_billed, vmware_cores
+from planner.engine.vmware.existing_vms import ExistingVms
+from planner.engine.vmware.move_settings import ClusterSplit, MoveSettings, SplitBy
 
 FEW_VMS, FEW_SHARE = 10, 0.25  # negligible number, or share, of VMs left on the old hosts
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from planner.engine.change_plan import ChangePlan
-from planner.vmware.costs import CostFacts
+from planner.engine.vmware.costs import CostFacts
 
 DAYS_PER_MONTH = 365.25 / 12
 

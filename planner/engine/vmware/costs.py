@@ -17,8 +17,8 @@ from planner.engine.core.price_list import ListedPrice
 from planner.engine.importers.vms.inventory import SourceHost
 from planner.engine.sizing.licenses import exact, round_half_up
 from planner.engine.sizing.prices import VMWARE, Price
-from planner.vmware.move_settings import CostSettings, Renewal
-from planner.vmware.team_prices import find_listed_cost
+from planner.engine.vmware.move_settings import CostSettings, Renewal
+from planner.engine.vmware.team_prices import find_listed_cost
 
 MIN_CORES_PER_PROCESSOR = 16  # knowledge.broadcom.com/external/article/313548
 MIN_CORES_PER_ORDER = 72  # from an adviser's report, disputed: prices.MIN_ORDER_PAGE

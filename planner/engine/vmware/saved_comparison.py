@@ -5,8 +5,8 @@ from typing import Any
 
 from planner.engine.offers.schema import ComparedPrice, Comparison
 from planner.engine.sizing.prices import Price
-from planner.vmware.costs import ITEMS
-from planner.vmware.move_settings import CostSettings
+from planner.engine.vmware.costs import ITEMS
+from planner.engine.vmware.move_settings import CostSettings
 
 ASSUMPTIONS = tuple(field.name for field in fields(Comparison) if field.name != "prices")
 

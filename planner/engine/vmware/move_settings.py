@@ -14,7 +14,7 @@ from planner.engine.schema import Vm
 from planner.engine.sizing.measured_use import Basis
 from planner.engine.sizing.node_count import USUAL_RATIOS, combined_ratio
 from planner.engine.sizing.prices import Price
-from planner.vmware.existing_vms import CountRules
+from planner.engine.vmware.existing_vms import CountRules
 
 Renewal = Literal["vcf", "vvf"]
 Term = Literal[1, 3, 5]  # VMware subscription term in years

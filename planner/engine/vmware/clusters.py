@@ -21,7 +21,7 @@ from planner.engine.sizing.licenses import LicensePrices
 from planner.engine.sizing.node_count import Workload
 from planner.engine.sizing.server_choice import ServerChoice, ServerComparison, compare_servers
 from planner.engine.sizing.standard_servers import standard_servers
-from planner.vmware.move_settings import ClusterSplit, Pools, SplitBy
+from planner.engine.vmware.move_settings import ClusterSplit, Pools, SplitBy
 
 DATABASES, OTHERS = "Databases", "Other VMs"
 FALLBACK_NAMES = {"cluster": "Without a cluster", "site": "Without a datacenter"}

@@ -9,7 +9,7 @@ from planner.engine.core.formatting import date
 from planner.engine.core.project_dates import Milestone
 from planner.engine.core.working_days import DAY
 from planner.engine.schema.fields import printable_text
-from planner.vmware.listed_waves import ListedWave, kept_host_notes, listed_waves
+from planner.engine.vmware.listed_waves import ListedWave, kept_host_notes, listed_waves
 
 LONGEST_LINE = 75  # maximum bytes per iCalendar line
 SEQUENCE_START = datetime.datetime(2026, 1, 1, tzinfo=datetime.UTC)  # keeps numbers within 32 bits

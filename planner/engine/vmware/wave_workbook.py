@@ -14,7 +14,12 @@ from planner.engine.core.plan import Plan
 from planner.engine.importers.table_export import ExportTable, write_workbook
 from planner.engine.vm_moves.methods import METHODS
 from planner.engine.vm_moves.obstacles import OBSTACLES, ObstacleLevel
-from planner.vmware.listed_waves import ListedWave, kept_host_notes, listed_waves, used_methods
+from planner.engine.vmware.listed_waves import (
+    ListedWave,
+    kept_host_notes,
+    listed_waves,
+    used_methods,
+)
 
 Row = tuple[str | float, ...]
 Done = Mapping[str, datetime.date]  # the days of the finished tasks, by key

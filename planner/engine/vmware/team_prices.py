@@ -10,7 +10,7 @@ from planner.engine.importers.listed_processors import find_listed_processors
 from planner.engine.importers.server_list import ServerOffer, named_by_size
 from planner.engine.sizing.licenses import CORES_PRICED
 from planner.engine.sizing.prices import Price
-from planner.vmware.move_settings import MoveSettings
+from planner.engine.vmware.move_settings import MoveSettings
 
 LICENSES = {"windows server standard": "standard", "windows server datacenter": "datacenter"}
 
