@@ -18,7 +18,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.designer.planned_changes import replace_servers
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 
 ROUNDS = 3
 SIZES = ((4, 200, 256, 0.3), (16, 2000, 512, 3.0))  # nodes, VMs, GiB per node, limit in seconds

@@ -13,7 +13,7 @@ from statistics import median
 
 from planner.engine.core.plan import Plan
 from planner.engine.designer.quick_start import quick_start
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.recommendation.designs import faults
 from tests.support.clusters import any_cluster
 

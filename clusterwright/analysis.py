@@ -30,7 +30,7 @@ from planner.engine.rules.team_policy import NO_POLICY
 if TYPE_CHECKING:
     from planner.documents.proposal.plan_price import PlanPrice
     from planner.engine.change_plan.overview import ChangeOverview
-    from planner.recommendation import Recommendation
+    from planner.engine.recommendation import Recommendation
 
 Policy = TeamPolicy | Mapping[str, Any] | FilePath
 
@@ -66,7 +66,7 @@ def recommend(
     of the changes. The changes whose keys are in ``decline`` give way to the next best ones. For a
     running cluster, the improved plan has a baseline. ``date`` and ``policy`` are as for ``check``.
     """
-    from planner import recommendation  # loads the designer
+    from planner.engine import recommendation  # loads the designer
 
     keys = (decline,) if isinstance(decline, str) else tuple(decline)
     return recommendation.recommend(
@@ -98,7 +98,7 @@ def changes(
     # These load the designer, the prices and the analysis.
     from planner.engine.change_plan.overview import change_overview
     from planner.engine.designer.change_request import read_request
-    from planner.recommendation.requested_change import plan_request
+    from planner.engine.recommendation.requested_change import plan_request
 
     plan = require_plan(plan)
     if today is not None:

@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils import timezone
 from playwright.sync_api import expect
 
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from planner.services import worker
 from planner.services.plans.today import create_project
 from tests.browser.conftest import sign_in

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from functools import cache
 
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.support.running import running_cluster
 
 LARGE_NODE, SMALL_NODE = "visit_node.node-1", "visit_node.node-2"

@@ -20,7 +20,7 @@ from planner.engine.designer.planned_changes import (
     upgrade_windows,
 )
 from planner.engine.offers.purchases import purchases
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from planner.web.wizard.steps import STEPS
 from tests.change_plan.variations import SURPRISES, variations
 from tests.support.clusters import any_cluster, for_any_cluster, seeded

@@ -5,7 +5,7 @@ import pytest
 import clusterwright
 from planner.engine.core.assumptions import confirm
 from planner.engine.core.paths import values_at
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.support.running import running_cluster
 
 SERVERS = ["Intel, 2 x 16 cores, 384 GB"] * 3

@@ -11,7 +11,7 @@ from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.paths import with_value
 from planner.engine.designer.planned_changes import add_node, replace_array
 from planner.engine.offers import offer_json
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.change_plan.test_guess_table import ONE_CARD_EACH, SMALL, advice, faster_cards
 from tests.documents import test_change_plan as documents
 from tests.documents.proposal import test_promises as proposals

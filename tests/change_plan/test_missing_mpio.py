@@ -10,8 +10,8 @@ from planner.documents.proposal.change_scope import Measure, measures
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.recommendation import recommend
 from planner.engine.rules.fixes.quorum import with_disk_witness
-from planner.recommendation import recommend
 from tests.documents.change_steps.changes import SERVER, sound
 from tests.documents.change_steps.reading import actions, first_task, steps_of, text_of
 

@@ -9,8 +9,8 @@ from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.paths import map_parts, with_value
+from planner.engine.recommendation import recommend
 from planner.engine.schema import Site
-from planner.recommendation import recommend
 from tests.change_plan.invariants import assert_sound
 from tests.change_plan.second_opinion import objections
 from tests.documents.change_steps.changes import pool, sound

@@ -19,7 +19,7 @@ from planner.engine.designer.planned_changes import (
     replace_switches,
     upgrade_windows,
 )
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.change_plan.invariants import assert_sound
 from tests.change_plan.second_opinion import objections
 from tests.recommendation.designs import client_cluster

@@ -6,7 +6,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.paths import with_value
 from planner.engine.designer.assumptions import with_entered
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.change_plan.test_guess_table import advice
 from tests.change_plan.test_guesses import cluster, guesses
 

@@ -16,8 +16,8 @@ from planner.engine.importers.cluster_report.as_read import new_plan
 from planner.engine.importers.cluster_report.report import read_cluster_report
 from planner.engine.offers.pieces import pieces
 from planner.engine.offers.purchases import purchases
+from planner.engine.recommendation import recommend
 from planner.engine.schema import Switch
-from planner.recommendation import recommend
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import read_offer
 from planner.services.plans.saving import create_plan

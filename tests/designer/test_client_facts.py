@@ -18,8 +18,8 @@ from planner.engine.designer.questions.volumes import VolumeRow
 from planner.engine.designer.stages.storage import shared_volumes
 from planner.engine.designer.stages.vms import vm_row
 from planner.engine.plan_json import dumps, loads
+from planner.engine.recommendation import recommend
 from planner.engine.rules import check
-from planner.recommendation import recommend
 from tests.support.purchases import answered
 from tests.support.running import running_cluster
 

@@ -9,7 +9,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.quick_start import quick_start
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.analysis.failures.designs import fail
 from tests.recommendation.designs import faults
 

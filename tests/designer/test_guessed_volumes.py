@@ -10,8 +10,8 @@ from planner.engine.core.vms import disks_by_volume
 from planner.engine.designer.assumptions import with_entered
 from planner.engine.designer.new_volumes import successor_sizes
 from planner.engine.designer.questions.volumes import volume_rows
+from planner.engine.recommendation import recommend
 from planner.engine.rules import Level, check
-from planner.recommendation import recommend
 from planner.web.wizard.storage import StorageForm
 from tests.designer.test_client_facts import volumes
 from tests.support.purchases import answered

@@ -16,9 +16,9 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.rename_detection import apply_renames
 from planner.engine.designer.planned_changes import replace_array, replace_servers
 from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.engine.schema import Certification
-from planner.recommendation import recommend
 from tests.documents.proposal import test_promises as proposal
 from tests.documents.test_change_plan import steps_of, text_of
 from tests.support.running import running_cluster

@@ -10,8 +10,8 @@ from planner.documents.content.blocks import Table
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.designer.planned_changes import add_node, replace_servers, replace_switches
+from planner.engine.recommendation import recommend
 from planner.engine.schema import OwnTask, OwnWork
-from planner.recommendation import recommend
 from tests.change_plan.test_connections import answered
 from tests.change_plan.test_tasks import sound
 from tests.documents.conftest import INFO

@@ -15,9 +15,9 @@ from planner.engine.core.vms import AVERAGE_VM_NAMES
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.planned_changes import add_node, replace_array
 from planner.engine.designer.questions.volumes import VolumeRow
+from planner.engine.recommendation import recommend
 from planner.engine.rules import RULES
 from planner.engine.schema import Observation
-from planner.recommendation import recommend
 from tests.recommendation.designs import client_cluster, keys
 
 FULL = {"CSV01": "8 TB, 8% free"}

@@ -1,8 +1,8 @@
 """Tests that the documents of a cluster with faults agree with themselves."""
 
 from planner.documents.chapters.summary_failures import failures_by_kind
+from planner.engine.recommendation.headline import assessment_headline
 from planner.engine.rules import check
-from planner.recommendation.headline import assessment_headline
 from tests.support.builders import example
 from tests.support.faults import WITNESS, cluster_with, fault
 

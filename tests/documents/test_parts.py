@@ -23,8 +23,8 @@ from planner.engine.core.formatting import gib
 from planner.engine.core.paths import map_parts
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.recommendation import recommend
 from planner.engine.rules import check
-from planner.recommendation import recommend
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
 from tests.recommendation.designs import drawn_design

@@ -11,8 +11,8 @@ from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.paths import check_pattern
 from planner.engine.core.plan import Plan
 from planner.engine.offers.purchases import purchases, with_cables_combined
+from planner.engine.recommendation import recommend
 from planner.engine.rules import check
-from planner.recommendation import recommend
 from tests.documents.conftest import INFO
 from tests.documents.corpus import texts_of
 from tests.support.running import running_cluster

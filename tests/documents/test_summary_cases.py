@@ -18,10 +18,10 @@ from planner.engine.analysis.capacity.memory import memory_with_nodes_down
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.core.paths import map_parts
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.engine.rules.stages import stage_of
 from planner.engine.schema import Quorum, Witness
-from planner.recommendation import recommend
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 from tests.documents.test_opening_chapters import TWO_NODES, summary_of, text_of

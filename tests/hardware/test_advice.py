@@ -9,11 +9,11 @@ import pytest
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.importers.cluster_report import new_plan
 from planner.engine.offers.bill_of_materials import bill_of_materials
+from planner.engine.recommendation.remedies.upgrade_room import slot_check
+from planner.engine.recommendation.search import recommend
+from planner.engine.recommendation.server_age import old_servers
 from planner.engine.rules import check
 from planner.paths import PACKAGE
-from planner.recommendation.remedies.upgrade_room import slot_check
-from planner.recommendation.search import recommend
-from planner.recommendation.server_age import old_servers
 from tests.recommendation.designs import client_cluster, keys
 from tests.support.builders import example
 from tests.support.cluster_reports import parsed, report_of

@@ -14,10 +14,10 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import pieces
 from planner.engine.offers.schema import Piece, Price
+from planner.engine.recommendation import recommend
+from planner.engine.recommendation.remedies.new_cluster import replace_cluster
 from planner.engine.rules import check
 from planner.engine.schema import Certification
-from planner.recommendation import recommend
-from planner.recommendation.remedies.new_cluster import replace_cluster
 from planner.web.wizard.hardware_changes import describe_hardware
 from planner.web.wizard.passed_checks import of_networking
 from tests.support.offers import offer_for

@@ -14,10 +14,10 @@ from planner.engine.designer.kept_or_new import with_kept_devices
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.license_materials import license_lines
 from planner.engine.offers.purchases import added_purchases, purchases
+from planner.engine.recommendation.costs import cost
 from planner.engine.sizing.node_count import Workload
 from planner.engine.sizing.prices import LICENSE_PRICES
 from planner.engine.sizing.server_choice import choice_of_nodes
-from planner.recommendation.costs import cost
 from tests.support.licenses import ASSURED, changed, cluster, cores_to_buy, owning, running
 
 

@@ -16,7 +16,7 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import owned_pieces, pieces
 from planner.engine.offers.purchases import added_purchases, purchases
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from planner.web.grid.list_actions import with_copies
 from planner.web.grid.lists import NODES, SWITCHES
 from tests.support.any_plan import BENT, INVENTED, for_any

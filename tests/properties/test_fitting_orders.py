@@ -12,12 +12,12 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.adapter_materials import UNUSED
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import pieces
+from planner.engine.recommendation.completion import design_request
+from planner.engine.recommendation.single_fix import FixSearch
+from planner.engine.recommendation.trial import fault_key
 from planner.engine.rules import check
 from planner.engine.rules.problems import problems
 from planner.engine.rules.report import FAULTS
-from planner.recommendation.completion import design_request
-from planner.recommendation.single_fix import FixSearch
-from planner.recommendation.trial import fault_key
 from planner.web.wizard.hardware_changes import describe_hardware, describe_licenses
 from tests.support.clusters import any_answers, any_cluster, for_any_cluster, seeded
 from tests.support.order_fit import misfits, unused_cards

@@ -24,8 +24,8 @@ from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.licenses import split_packs
 from planner.engine.offers.pieces import owned_pieces, priced_quantities
 from planner.engine.offers.purchases import purchases
+from planner.engine.recommendation import recommend
 from planner.models import Plan as PlanRow, User
-from planner.recommendation import recommend
 from planner.services.api_tokens import create_token
 from planner.services.plans.saving import save_with_others
 from planner.services.plans.today import create_project

@@ -1,7 +1,7 @@
 """The recommended changes do no harm to a cluster, and leave its design complete."""
 
 from planner.engine.core.standby import dormant_ports
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.single_failures import single_failures, unavailable_vms
 from tests.support.switch_ports import assert_switch_ports_are_respected

@@ -11,8 +11,8 @@ from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.change_request import REPLACEABLE, ChangeRequest
 from planner.engine.designer.planned_changes import ChangeError
 from planner.engine.offers.purchases import purchases
-from planner.recommendation.completion import design_request
-from planner.recommendation.requested_change import plan_request
+from planner.engine.recommendation.completion import design_request
+from planner.engine.recommendation.requested_change import plan_request
 from planner.web.wizard.origins import KEPT, NEW, with_origin
 from tests.recommendation.designs import client_cluster
 from tests.support.clusters import any_cluster, for_any_cluster, seeded

@@ -4,8 +4,8 @@ import json
 from pathlib import Path
 
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.recommendation.goals import Goals
 from planner.engine.rules import check
-from planner.recommendation.goals import Goals
 
 USUAL_GOALS = Goals()
 DRAWN = Path(__file__).parents[1] / "designer" / "designs" / "1-unlike-servers.json"

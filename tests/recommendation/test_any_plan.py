@@ -11,12 +11,12 @@ from planner.engine.core.paths import PartIndex, map_parts
 from planner.engine.core.pending_purchases import as_change
 from planner.engine.core.value_changes import changes
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.recommendation import recommend
+from planner.engine.recommendation.completion import is_safe_to_save
+from planner.engine.recommendation.goals import goals_for
+from planner.engine.recommendation.remedies import CHANGE_KEYS
+from planner.engine.recommendation.trial import REPLACEMENTS, UPGRADES
 from planner.engine.rules import Level, check
-from planner.recommendation import recommend
-from planner.recommendation.completion import is_safe_to_save
-from planner.recommendation.goals import goals_for
-from planner.recommendation.remedies import CHANGE_KEYS
-from planner.recommendation.trial import REPLACEMENTS, UPGRADES
 from tests.designs import DESIGNS
 from tests.recommendation.designs import faults
 from tests.support.any_plan import BENT, INVENTED, for_any

@@ -8,8 +8,8 @@ from planner.engine.core.paths import map_parts
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import pieces
+from planner.engine.recommendation import recommend
 from planner.engine.schema import Certification
-from planner.recommendation import recommend
 from tests.recommendation.designs import keys
 from tests.support.running import running_cluster
 

@@ -7,9 +7,9 @@ import pytest
 from planner.engine.core.faults import ArgumentError
 from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.recommendation import recommend, search
+from planner.engine.recommendation.remedies.port_assignment import Need, Port, assign
 from planner.engine.schema import AcceptedFinding
-from planner.recommendation import recommend, search
-from planner.recommendation.remedies.port_assignment import Need, Port, assign
 from tests.recommendation.designs import ENTERED, drawn_design, faults
 from tests.support.builders import example
 

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from planner.engine.analysis.connections.port_numbers import ports_by_switch
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.recommendation import recommend
+from planner.engine.recommendation.remedies.port_cautions import cautions
 from planner.engine.rules import check
-from planner.recommendation import recommend
-from planner.recommendation.remedies.port_cautions import cautions
 from tests.support.switch_ports import assert_switch_ports_are_respected
 
 

@@ -11,9 +11,9 @@ from planner.engine.core.paths import with_value
 from planner.engine.designer.assumptions import assume
 from planner.engine.designer.node_copies import with_node_count
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.recommendation import recommend, solutions
+from planner.engine.recommendation.costs import COSTS, cost
 from planner.engine.sizing.node_size import CORES_PER_SOCKET, MEMORY_GIB
-from planner.recommendation import recommend, solutions
-from planner.recommendation.costs import COSTS, cost
 from tests.recommendation.designs import ENTERED, client_cluster, faults
 from tests.support.generated import count_cases
 from tests.support.running import running_cluster

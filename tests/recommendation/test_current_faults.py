@@ -13,9 +13,9 @@ from planner.engine.comparison.changes import changes
 from planner.engine.core.accepted_findings import remove_accepted
 from planner.engine.core.health import was_found_healthy, without_health
 from planner.engine.core.rename_detection import apply_renames
+from planner.engine.recommendation.headline import assessment_headline
 from planner.engine.rules import check
 from planner.engine.rules.problems import problems
-from planner.recommendation.headline import assessment_headline
 from tests.documents.test_change_plan import text_of
 from tests.support.faults import DEAD_NIC, NO_STORAGE, NODE_DOWN, WITNESS, cluster_with, fault
 from tests.support.running import running_cluster

@@ -2,8 +2,8 @@
 
 import pytest
 
+from planner.engine.recommendation.headline import assessment_headline
 from planner.engine.rules import check
-from planner.recommendation.headline import assessment_headline
 from tests.support.builders import example
 from tests.support.running import running_cluster
 

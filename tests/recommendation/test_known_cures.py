@@ -8,8 +8,8 @@ import clusterwright
 from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
+from planner.engine.recommendation import recommend
 from planner.engine.rules import check
-from planner.recommendation import recommend
 from tests.documents.change_steps.reading import steps_of, text_of
 from tests.recommendation.designs import client_cluster, keys
 

@@ -13,9 +13,9 @@ from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.change_request import ChangeRequest
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import switch_piece
+from planner.engine.recommendation import recommend
+from planner.engine.recommendation.requested_change import plan_request
 from planner.engine.rules import check
-from planner.recommendation import recommend
-from planner.recommendation.requested_change import plan_request
 from tests.recommendation.designs import client_cluster, keys
 from tests.recommendation.test_any_plan import assert_keeps_promises
 

@@ -4,7 +4,7 @@ import pytest
 
 from planner.engine.designer.nic_cards import server_kinds
 from planner.engine.designer.quick_start import quick_start
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.recommendation.designs import keys
 
 XEON = "2 x Xeon Gold 6330, 512 GB"

@@ -3,7 +3,7 @@
 import pytest
 
 from planner.engine.designer.quick_start import quick_start
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 
 
 @pytest.mark.parametrize("answers", [{"switches": 1}, {"storage": "FC, 1 fabric"}])

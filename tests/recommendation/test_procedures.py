@@ -12,13 +12,13 @@ from planner.engine.core.assumptions import confirm
 from planner.engine.core.formatting import gib
 from planner.engine.core.paths import with_value
 from planner.engine.core.rename_detection import apply_renames
+from planner.engine.recommendation import recommend
+from planner.engine.recommendation.remedies import CHANGE_KEYS, all_remedies
+from planner.engine.recommendation.remedies.settings import NOT_RECOMMENDED
+from planner.engine.recommendation.search import first_trial, recommend_from
+from planner.engine.recommendation.trial import fault_key
 from planner.engine.rules import RULES, check
 from planner.engine.rules.fixes import FIXES
-from planner.recommendation import recommend
-from planner.recommendation.remedies import CHANGE_KEYS, all_remedies
-from planner.recommendation.remedies.settings import NOT_RECOMMENDED
-from planner.recommendation.search import first_trial, recommend_from
-from planner.recommendation.trial import fault_key
 from planner.web.rules.examples import examples
 from tests.change_plan.test_replaced_luns import two_csvs
 from tests.recommendation.designs import keys

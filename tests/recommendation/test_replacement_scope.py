@@ -9,9 +9,9 @@ from planner.engine.core.baseline import retired_devices
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.offers.cable_materials import ROUTES, cable_lines
+from planner.engine.recommendation import recommend
+from planner.engine.recommendation.requested_change import plan_request
 from planner.engine.schema import Switch
-from planner.recommendation import recommend
-from planner.recommendation.requested_change import plan_request
 from tests.recommendation.designs import client_cluster, faults
 
 OLD_CLUSTER = {

@@ -8,8 +8,8 @@ import clusterwright
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.designer.change_request import ChangeRequest
-from planner.recommendation import recommend
-from planner.recommendation.requested_change import plan_request
+from planner.engine.recommendation import recommend
+from planner.engine.recommendation.requested_change import plan_request
 from tests.recommendation.designs import ENTERED, client_cluster, keys
 from tests.support.running import running_cluster
 

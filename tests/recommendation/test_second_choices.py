@@ -3,7 +3,7 @@
 import pytest
 
 from planner.engine import plan_json
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.recommendation.designs import ENTERED, client_cluster, keys
 
 TWO_PORTS = {"cards": {"Mezzanine": "2 x 25"}}

@@ -6,8 +6,8 @@ import pytest
 
 import clusterwright
 from planner.engine.core.paths import change_part
+from planner.engine.recommendation.search import recommend
 from planner.engine.rules import check
-from planner.recommendation.search import recommend
 
 SHORTAGES = ("capacity.too-little-memory", "capacity.too-little-memory-after-failures")
 OLD_VERSION = "vms.old-configuration-version"

@@ -14,8 +14,8 @@ from planner.engine.core.renaming import without_broken_references
 from planner.engine.core.vms import disks_by_volume
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.planned_changes import replace_array
+from planner.engine.recommendation import recommend
 from planner.engine.rules import check
-from planner.recommendation import recommend
 from tests.support.edits import edited
 from tests.support.purchases import answered
 from tests.support.running import running_cluster

@@ -7,9 +7,9 @@ from planner.engine.analysis.connections.cable_counts import cable_kinds
 from planner.engine.analysis.connections.port_speeds import port_speed
 from planner.engine.analysis.placement.live_migration import preferred_link
 from planner.engine.core.paths import with_value
+from planner.engine.recommendation import recommend
+from planner.engine.recommendation.remedies.switch_speeds import slow_switches
 from planner.engine.rules import check
-from planner.recommendation import recommend
-from planner.recommendation.remedies.switch_speeds import slow_switches
 from tests.support.cluster_reports import differences, report_of
 from tests.support.running import running_cluster
 

@@ -10,9 +10,9 @@ from planner.engine.core.baseline import start_change
 from planner.engine.core.stored_baseline import starts_from
 from planner.engine.designer.planned_changes import add_node
 from planner.engine.offers.purchases import purchases
+from planner.engine.recommendation import recommend
 from planner.engine.schema import Client, Requirement
 from planner.models import Guest, Node, Role
-from planner.recommendation import recommend
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import CannotPlanError, add_option, options_of
 from planner.services.offers.storing import current_offer, read_offer

@@ -10,10 +10,10 @@ from planner.documents.proposal.preparation import gather_facts, prepare
 from planner.engine.core.assumptions import confirm, has_assumed_growth, is_assumed
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.paths import with_value
+from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.engine.rules.guesses import CORES_RULE
 from planner.engine.rules.report import FAULTS
-from planner.recommendation import recommend
 from tests.support.offers import offer_for
 
 KINDS = ("new", "entered array", "kept host", "vmware", "rooms", "running", "repair", "replacement")

@@ -6,8 +6,8 @@ from functools import cache
 from planner.engine.designer.change_request import read_request
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.licenses import single_licenses
+from planner.engine.recommendation.completion import design_request
 from planner.engine.schema import OwnedLicenses
-from planner.recommendation.completion import design_request
 
 ASSURED = "software_assurance"
 

@@ -13,10 +13,10 @@ from planner.engine.core.formatting import LEVEL_WORDS, and_list, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.offers.purchases import Purchase, purchases, with_cables_combined
+from planner.engine.recommendation import Recommendation, RecommendedChange
+from planner.engine.recommendation.goals import is_order
 from planner.engine.rules import Report
 from planner.engine.rules.problems import Problem, as_problems
-from planner.recommendation import Recommendation, RecommendedChange
-from planner.recommendation.goals import is_order
 
 MAX_PROBLEMS = 4
 # Shorter and plainer reasons than the messages and explanations of these rules

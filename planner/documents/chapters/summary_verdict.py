@@ -26,8 +26,8 @@ from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.open_cabling import switch_questions
 from planner.engine.core.plan import Plan
 from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.recommendation import Recommendation
 from planner.engine.rules import Level, Report
-from planner.recommendation import Recommendation
 
 MAIN_PARTS = ("node", "switch")
 

@@ -19,8 +19,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.project_dates import ProjectDates
 from planner.engine.designer.change_request import read_request
 from planner.engine.designer.planned_changes import ChangeError
-from planner.recommendation import Recommendation, recommend
-from planner.recommendation.requested_change import Advisor, plan_request
+from planner.engine.recommendation import Recommendation, recommend
+from planner.engine.recommendation.requested_change import Advisor, plan_request
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.verdicts import verdict_terms
 from planner.services.project_dates import project_dates

@@ -13,7 +13,7 @@ from ninja.errors import ValidationError
 import clusterwright
 from planner.engine import plan_json
 from planner.engine.core.faults import ArgumentError
-from planner.recommendation import Recommendation, recommend
+from planner.engine.recommendation import Recommendation, recommend
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.verdicts import verdict_terms
 from planner.services.projects.plan_stage import notes_for

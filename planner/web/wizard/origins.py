@@ -14,8 +14,8 @@ from planner.engine.designer.kept_or_new import (
     with_kept_devices,
     with_new_devices,
 )
+from planner.engine.recommendation.exchanged_devices import exchange_devices
 from planner.engine.schema import Switch
-from planner.recommendation.exchanged_devices import exchange_devices
 from planner.web.wizard.fields import Choice, Option
 from planner.web.wizard.layout import Include, Live, choice
 from planner.web.wizard.step_form import StepForm

@@ -11,7 +11,7 @@ from planner.engine.core.labels import version_name
 from planner.engine.core.plan import VERSIONS, Plan, at_least
 from planner.engine.designer import planned_changes
 from planner.engine.designer.change_request import REPLACEABLE, ChangeRequest
-from planner.recommendation import RecommendedChange
+from planner.engine.recommendation import RecommendedChange
 
 
 class Wish(NamedTuple):

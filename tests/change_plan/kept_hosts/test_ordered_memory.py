@@ -7,9 +7,9 @@ import pytest
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.core.formatting import gib
 from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.recommendation.considerations import considerations
+from planner.engine.recommendation.search import recommend
 from planner.engine.rules import check
-from planner.recommendation.considerations import considerations
-from planner.recommendation.search import recommend
 from tests.support.kept_hosts import HOST, one_kept_host, standalone_hosts, with_ordered_memory
 
 VMS = "25 x 2/12/100"

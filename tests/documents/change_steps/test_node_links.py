@@ -2,7 +2,7 @@
 
 from planner.documents.change_steps import task_steps
 from planner.engine.change_plan import change_plan
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.recommendation.test_link_speeds import pair
 
 

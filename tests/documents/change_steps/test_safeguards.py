@@ -18,7 +18,7 @@ from planner.engine.designer.planned_changes import (
     replace_servers,
     upgrade_windows,
 )
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.documents.change_steps.changes import change, pool, sound
 from tests.documents.change_steps.test_steps import assert_in_order, text_of
 from tests.documents.conftest import INFO

@@ -13,8 +13,8 @@ from planner.engine.designer.planned_changes import add_node
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.schema import Offer, Option, Price
+from planner.engine.recommendation import recommend
 from planner.engine.schema import MaintenanceWindow, OwnWork
-from planner.recommendation import recommend
 from planner.services.offers.quantities import with_change
 from tests.documents.proposal.test_promises import text_of
 from tests.documents.proposal.test_running_cluster import improved, prepared, today

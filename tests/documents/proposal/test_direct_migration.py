@@ -1,7 +1,7 @@
 """A proposal says what direct cables between two servers are for."""
 
 from planner.engine.core.formatting import gbps
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.documents.proposal.test_promises import sections
 from tests.documents.proposal.test_running_cluster import first_table
 from tests.recommendation.test_link_speeds import pair

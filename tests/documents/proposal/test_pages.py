@@ -12,8 +12,8 @@ from planner.documents.proposal.preparation import document, prepare
 from planner.engine.designer.planned_changes import replace_servers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.schema import Price
+from planner.engine.recommendation import recommend
 from planner.engine.rules import check
-from planner.recommendation import recommend
 from tests.documents.proposal.reading import plain
 from tests.support.builders import EXAMPLES, example
 from tests.support.offers import offer_for

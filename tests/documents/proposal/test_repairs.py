@@ -10,8 +10,8 @@ from planner.documents.proposal.english.offered_work import offered_work
 from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.documents.proposal.english.summary import work_warnings
 from planner.engine.core.paths import map_parts, with_value
+from planner.engine.recommendation import recommend
 from planner.engine.schema import MaintenanceWindow, OwnWork, TaskEdit, Vm, Witness
-from planner.recommendation import recommend
 from tests.change_plan.test_repairs import more_memory
 from tests.change_plan.test_urgent_work import extension
 from tests.documents.change_steps.changes import change, sound

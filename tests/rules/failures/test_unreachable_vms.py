@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.recommendation import recommend
 from planner.engine.rules import Level, check
-from planner.recommendation import recommend
 from tests.support.single_failures import single_failures
 
 

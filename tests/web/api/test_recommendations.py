@@ -3,7 +3,7 @@
 import json
 
 from planner.engine import plan_json
-from planner.recommendation import recommend
+from planner.engine.recommendation import recommend
 from tests.recommendation.designs import drawn_design
 
 

@@ -10,9 +10,9 @@ from planner.engine.change_plan import change_plan
 from planner.engine.designer.answering import derive
 from planner.engine.designer.change_request import ChangeRequest
 from planner.engine.designer.questions.answers import default_answers
+from planner.engine.recommendation import recommend
+from planner.engine.recommendation.requested_change import plan_request
 from planner.engine.rules import check
-from planner.recommendation import recommend
-from planner.recommendation.requested_change import plan_request
 from planner.services.plans.today import create_project, plan_change
 from tests.support.builders import example
 from tests.support.jobs import open_page

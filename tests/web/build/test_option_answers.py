@@ -8,9 +8,9 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.stored_baseline import starts_from
 from planner.engine.designer import planned_changes
+from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.models import Guest, Question
-from planner.recommendation import recommend
 from planner.services import client_questions
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot

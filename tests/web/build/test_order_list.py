@@ -11,8 +11,8 @@ from planner.engine.core.paths import replace_at
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.schema import Price
+from planner.engine.recommendation import recommend
 from planner.models import Guest
-from planner.recommendation import recommend
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import a_plan, example

@@ -9,8 +9,8 @@ from planner.documents.chapters.cover import cover
 from planner.documents.chapters.summary_verdict import verdict_box
 from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.recommendation import recommend
 from planner.engine.rules import check
-from planner.recommendation import recommend
 from planner.services.plans.saving import create_plan
 from planner.web.findings.findings import build_plan_heading
 from tests.documents.conftest import INFO

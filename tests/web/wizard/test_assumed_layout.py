@@ -4,9 +4,9 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.recommendation import recommend
 from planner.engine.rules import RULES, check
 from planner.engine.rules.port_layout import CARD_RULES, TRAFFIC_RULES, depends_on_guessed_layout
-from planner.recommendation import recommend
 from planner.web.sharing.plan_overview import plan_overview
 from planner.web.wizard import passed_checks
 from tests.documents.proposal import test_promises as proposal

@@ -2,7 +2,7 @@
 
 from django.urls import reverse
 
-from planner.recommendation.procedures import NO_PROCEDURE
+from planner.engine.recommendation.procedures import NO_PROCEDURE
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
 from tests.recommendation.test_procedures import with_two_faults

@@ -153,7 +153,7 @@ def test_button_appears_only_where_there_is_a_fix(web, store, step, answers, has
 
 def test_live_check_leaves_the_search_to_a_later_request(web, row, monkeypatch):
     page = open_step(web, row, "networking")
-    monkeypatch.delattr("planner.recommendation.single_fix._search")
+    monkeypatch.delattr("planner.engine.recommendation.single_fix._search")
 
     assert page.type(switches="1").tree.xpath("//*[@id='awaited-fixes']")
     assert not page.type(switches="2").tree.xpath("//*[@id='awaited-fixes']")

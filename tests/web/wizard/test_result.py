@@ -5,8 +5,8 @@ from django.urls import reverse
 
 from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.recommendation.declining import with_declined
 from planner.models import Plan as PlanRow
-from planner.recommendation.declining import with_declined
 from planner.services.plans.stored_plan import snapshot
 from tests.recommendation.designs import drawn_design, faults
 from tests.web.wizard.pages import open_step, visit

@@ -16,8 +16,8 @@ from planner.engine.core.rooms import has_like_rooms, mirror_array, room_routes,
 from planner.engine.designer.answering import with_design
 from planner.engine.designer.planned_changes import replace_servers
 from planner.engine.offers.purchases import purchases
+from planner.engine.recommendation import recommend, result as recommendation_result
 from planner.models import Guest, Plan as PlanRow
-from planner.recommendation import recommend, result as recommendation_result
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
 from planner.web.wizard import summaries, tasks

@@ -12,8 +12,8 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.health import summarize_faults
 from planner.engine.core.plan import Plan
 from planner.engine.offers.published import FaultOutcome
+from planner.engine.recommendation.headline import needs_offline_witness
 from planner.engine.schema import Observation
-from planner.recommendation.headline import needs_offline_witness
 
 
 def fault_warnings(plan: Plan) -> Iterator[tuple[str, str]]:
