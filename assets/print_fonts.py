@@ -12,7 +12,7 @@ from fontTools.varLib.instancer import instantiateVariableFont
 
 HERE = Path(__file__).resolve().parent
 CREATED = 0
-MADE = HERE.parent / "planner/documents/fonts"
+MADE = HERE.parent / "planner/engine/documents/fonts"
 INTER = tuple(
     f"inter/inter-{part}.woff2"
     for part in ("latin", "latin-ext", "greek", "cyrillic", "vietnamese")

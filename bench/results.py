@@ -15,17 +15,17 @@ from pathlib import Path
 import django
 
 import clusterwright
-from planner.documents.build_plan import annex, build_plan
-from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.html import document_html
-from planner.documents.proposal import preparation
 from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.followed import describe_followed
 from planner.engine.designer.questions.question import AnswersError
+from planner.engine.documents.build_plan import annex, build_plan
+from planner.engine.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.html import document_html
+from planner.engine.documents.proposal import preparation
 from planner.engine.rules import check
 from tests.support.builders import EXAMPLES, example
 from tests.support.clusters import any_cluster, seeded

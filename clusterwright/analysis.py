@@ -28,8 +28,8 @@ from planner.engine.rules.stages import Stage
 from planner.engine.rules.team_policy import NO_POLICY
 
 if TYPE_CHECKING:
-    from planner.documents.proposal.plan_price import PlanPrice
     from planner.engine.change_plan.overview import ChangeOverview
+    from planner.engine.documents.proposal.plan_price import PlanPrice
     from planner.engine.recommendation import Recommendation
 
 Policy = TeamPolicy | Mapping[str, Any] | FilePath
@@ -168,7 +168,7 @@ def price(plan: Plan, prices: Mapping[str, float | str]) -> PlanPrice:
     plan needs, and ``open`` names the items that have no price. ``total`` is None until every item
     has a price.
     """
-    from planner.documents.proposal.plan_price import price_plan  # not needed for checks
+    from planner.engine.documents.proposal.plan_price import price_plan  # not needed for checks
 
     require_mapping("prices", prices)
     return price_plan(require_plan(plan), prices)

@@ -18,8 +18,8 @@ from planner.engine.core.paper import DEFAULT_PAPER
 from planner.engine.core.plan import Plan
 
 if TYPE_CHECKING:
-    from planner.documents.content.document_info import DocumentInfo
     from planner.engine.core.project_dates import ProjectDates
+    from planner.engine.documents.content.document_info import DocumentInfo
 
 
 def pdf(
@@ -31,7 +31,7 @@ def pdf(
     part: str | None = None,
 ) -> bytes:
     """Generate the build plan as a PDF, with ``date`` (default: today) on its cover."""
-    from planner.documents.pdf.process import render
+    from planner.engine.documents.pdf.process import render
 
     plan = require_plan(plan)
     return write_if_requested(render(plan, _info(plan, date, paper), part=part), file)
@@ -46,7 +46,7 @@ def word(
     part: str | None = None,
 ) -> bytes:
     """Generate the build plan as a Word document (.docx)."""
-    from planner.documents.pdf.process import render
+    from planner.engine.documents.pdf.process import render
 
     plan = require_plan(plan)
     return write_if_requested(render(plan, _info(plan, date, paper), form="docx", part=part), file)
@@ -54,7 +54,7 @@ def word(
 
 def registers(plan: Plan, file: FilePath | None = None, *, date: Date | None = None) -> bytes:
     """Generate the build workbook (.xlsx): nodes, cables, addresses, volumes, VMs and tests."""
-    from planner.documents.registers import register_workbook
+    from planner.engine.documents.registers import register_workbook
 
     plan = require_plan(plan)
     return write_if_requested(register_workbook(plan, day_of(date), dates=_dates(plan, date)), file)
@@ -73,14 +73,14 @@ def build_kit(
     With ``annex``, also include the cited sources, the predicted results of cluster validation
     (Test-Cluster) and all double failures.
     """
-    from planner.documents.build_zip import build_zip
+    from planner.engine.documents.build_zip import build_zip
 
     plan = require_plan(plan)
     return write_if_requested(build_zip(plan, _info(plan, date, paper), annex=annex), file)
 
 
 def _info(plan: Plan, date: Date | None, paper: str) -> DocumentInfo:
-    from planner.documents.content.document_info import DocumentInfo
+    from planner.engine.documents.content.document_info import DocumentInfo
 
     return DocumentInfo(made_on=day_of(date), paper=paper, dates=_dates(plan, date))
 

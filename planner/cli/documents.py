@@ -10,8 +10,8 @@ from planner.cli import server
 from planner.cli.files import UnusableError, is_stored, read_plan, write_output
 from planner.cli.options import add_plan_argument
 from planner.cli.output import OK
-from planner.documents.optional_chapters import PARTS
 from planner.engine.core.paper import DEFAULT_PAPER, PAPERS
+from planner.engine.documents.optional_chapters import PARTS
 from planner.engine.schema.fields import normalize_date
 
 

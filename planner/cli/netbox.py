@@ -12,8 +12,8 @@ from planner.cli.files import UnusableError, read_plan, write_output
 from planner.engine.core.plan import Plan
 
 if TYPE_CHECKING:
-    from planner.documents.netbox.rest import NetBox
-    from planner.documents.netbox.result import ObjectChange, Result
+    from planner.engine.documents.netbox.rest import NetBox
+    from planner.engine.documents.netbox.result import ObjectChange, Result
 
 TOKEN = "NETBOX_TOKEN"  # noqa: S105 - its name in the environment
 MAX_LINES, MAX_NAMES = 20, 4  # anything beyond these limits is only counted
@@ -76,7 +76,7 @@ def run_netbox(options: argparse.Namespace) -> int:
     if not options.url and not options.output:
         raise UnusableError("specify a NetBox URL with --url or an output file with -o")
     if options.output:
-        from planner.documents.netbox.files import netbox_zip  # keeps startup fast
+        from planner.engine.documents.netbox.files import netbox_zip  # keeps startup fast
 
         archive = netbox_zip(
             read_plan(options.file), every=options.all, base_unit=options.base_unit
@@ -87,7 +87,7 @@ def run_netbox(options: argparse.Namespace) -> int:
 
 def _write_to_netbox(options: argparse.Namespace) -> int:
     """Update NetBox over its REST API. Return exit code 1 if anything cannot be written."""
-    from planner.documents.netbox.rest import NetBox, NetBoxError
+    from planner.engine.documents.netbox.rest import NetBox, NetBoxError
 
     token = os.environ.get(TOKEN, "")
     if not token:
@@ -104,10 +104,10 @@ def _write_to_netbox(options: argparse.Namespace) -> int:
 
 def _preview_and_apply(netbox: NetBox, plan: Plan, options: argparse.Namespace) -> Result:
     """Print the changes to NetBox, and write them if the user confirms."""
-    from planner.documents.netbox.mapping import netbox_objects
-    from planner.documents.netbox.removal import remove
-    from planner.documents.netbox.renaming import rename
-    from planner.documents.netbox.sync import Sync
+    from planner.engine.documents.netbox.mapping import netbox_objects
+    from planner.engine.documents.netbox.removal import remove
+    from planner.engine.documents.netbox.renaming import rename
+    from planner.engine.documents.netbox.sync import Sync
 
     # NetBox knows a renamed plan by its former title, so the preview has to use that title.
     former_plan = replace(plan, title=options.former_title) if options.former_title else plan
@@ -158,7 +158,7 @@ def _lines(result: Result, *, deletes: bool) -> Iterator[str]:
 
     ``deletes`` says whether objects that are no longer in the plan would be deleted.
     """
-    from planner.documents.netbox.objects import format_object_count
+    from planner.engine.documents.netbox.objects import format_object_count
 
     new = [
         f"{format_object_count(kind, len(names))}: {_names(names)}"
@@ -206,7 +206,7 @@ def _names(names: Iterable[str]) -> str:
 
 
 def _change(change: ObjectChange) -> str:
-    from planner.documents.netbox.objects import KINDS
+    from planner.engine.documents.netbox.objects import KINDS
 
     fields = (
         f"{_field(name)} {old or 'not set'} → {new or 'not set'}"

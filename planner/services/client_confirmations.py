@@ -7,11 +7,11 @@ The plan itself is not changed, so a question is open again for as long as its v
 from collections.abc import Callable
 from typing import Any
 
-from planner.documents.open_questions import OpenQuestion
-from planner.documents.proposal.languages import LANGUAGES
-from planner.documents.proposal.proposal import Proposal
 from planner.engine.core.plan import Plan
 from planner.engine.core.vms import total_load
+from planner.engine.documents.open_questions import OpenQuestion
+from planner.engine.documents.proposal.languages import LANGUAGES
+from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.placeholders import filled
 from planner.models import ClientReply, Plan as PlanRow

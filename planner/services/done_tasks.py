@@ -6,11 +6,11 @@ from django.db import transaction
 from django.db.models import Q
 from django.utils import timezone
 
-from planner.documents.build_progress import Task, all_tasks, step_progress
 from planner.engine.change_plan import ChangePlan, change_plan
 from planner.engine.core import formatting
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.documents.build_progress import Task, all_tasks, step_progress
 from planner.models import Plan as PlanRow, StepRecord, User
 from planner.services import audit
 from planner.services.build_records import attempts, records_of, ticks_of

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from django.http import QueryDict
 
-from planner.documents.optional_chapters import CHAPTERS
+from planner.engine.documents.optional_chapters import CHAPTERS
 from planner.models import Plan as PlanRow
 from planner.services.documents.exports import leave_out
 from planner.services.plans.saving import ClosedOptionError

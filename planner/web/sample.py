@@ -16,11 +16,11 @@ from django.utils.safestring import SafeString
 from django.views.decorators.cache import cache_control
 from django.views.decorators.http import etag, require_safe
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.html import document_context
-from planner.documents.printing import build_plan_document
 from planner.engine import plan_json
 from planner.engine.core.plan import Plan
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.html import document_context
+from planner.engine.documents.printing import build_plan_document
 from planner.paths import PACKAGE
 from planner.web.document_style import style_address
 

@@ -10,9 +10,9 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.documents.build_zip import build_zip
 from planner.engine import plan_json
 from planner.engine.core.baseline import start_change
+from planner.engine.documents.build_zip import build_zip
 from planner.engine.importers.plan_pdf import plan_from_pdf
 from planner.engine.schema import AcceptedFinding, Client
 from planner.models import Guest, LibraryEntry, Plan as PlanRow, Role, SectionDocument

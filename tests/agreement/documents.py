@@ -3,8 +3,8 @@
 import re
 from collections import Counter
 
-from planner.documents.content.blocks import Table
-from planner.documents.content.steps import Commands, StepBlock
+from planner.engine.documents.content.blocks import Table
+from planner.engine.documents.content.steps import Commands, StepBlock
 from tests.agreement.phrases import (
     days,
     downtime,

@@ -8,10 +8,10 @@ from functools import cache
 
 import openpyxl
 
-from planner.documents.printing import build_plan_document
 from planner.engine import plan_json
 from planner.engine.core.baseline import start_change
 from planner.engine.designer.stages.vms import vm_row
+from planner.engine.documents.printing import build_plan_document
 from planner.engine.offers.sold_materials import NOT_ORDERED, NOT_SOLD
 from planner.services.documents.production import revision_content
 from planner.services.offers.drafts import draft

@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.proposal.failure_lines import assumes_power_feeds
 from planner.engine import plan_json
 from planner.engine.analysis.backup_storage import backup_tb
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.proposal.failure_lines import assumes_power_feeds
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.margin import cost_key
 from planner.models import ClientReply, Plan as PlanRow

@@ -7,9 +7,9 @@ import re
 import openpyxl
 import pytest
 
-from planner.documents.content.steps import StepBlock
-from planner.documents.printing import build_plan_document
 from planner.engine.core.paths import with_value
+from planner.engine.documents.content.steps import StepBlock
+from planner.engine.documents.printing import build_plan_document
 from planner.services.documents.production import revision_content
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer

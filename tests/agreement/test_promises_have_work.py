@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from planner.documents.build_progress import build_state, step_progress
-from planner.documents.build_steps.added_steps import EDITION
-from planner.documents.content.document_info import Attempt
+from planner.engine.documents.build_progress import build_state, step_progress
+from planner.engine.documents.build_steps.added_steps import EDITION
+from planner.engine.documents.content.document_info import Attempt
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.stored_texts import clause_of
 from tests.support.builders import example

@@ -7,9 +7,9 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.printing import build_plan_document
 from planner.engine import plan_json
 from planner.engine.designer.questions.backup import SuppliedBackup
+from planner.engine.documents.printing import build_plan_document
 from planner.engine.offers.client_request import ClientRequest
 from planner.engine.offers.sold_materials import NOT_ORDERED, NOT_SOLD
 from planner.engine.schema import Software

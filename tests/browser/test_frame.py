@@ -5,9 +5,9 @@ import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
-from planner.documents.optional_chapters import CHAPTERS
 from planner.engine.core.baseline import start_change
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.optional_chapters import CHAPTERS
 from planner.engine.schema import ClosedDates
 from planner.services import worker
 from planner.services.plans.saving import create_plan

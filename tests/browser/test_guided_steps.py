@@ -4,8 +4,8 @@ import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
-from planner.documents.build_progress import all_tasks
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_progress import all_tasks
 from tests.browser.conftest import sideways_px, sign_in
 from tests.support.jobs import job_at
 

@@ -91,7 +91,7 @@ def test_runserver_prints_a_pdf_and_reloads_with_its_worker(image, browser):
         check_help_and_first_pdf(page)
         page.goto("/s/token-of-a-share-link/")
         [first] = workers()
-        (image / "planner/documents/pdf/child.py").touch()
+        (image / "planner/engine/documents/pdf/child.py").touch()
         wait_until(lambda: workers() - {first}, START_S)
         [second] = workers()
 

@@ -6,7 +6,7 @@ import pypdf
 import pytest
 from django.test import Client
 
-from planner.documents.pdf.process import Printer
+from planner.engine.documents.pdf.process import Printer
 from planner.services import worker
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, sign_in

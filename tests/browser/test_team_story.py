@@ -6,7 +6,7 @@ import pytest
 from django.core.management import call_command
 from django.urls import reverse
 
-from planner.documents.optional_chapters import CHAPTERS
+from planner.engine.documents.optional_chapters import CHAPTERS
 from planner.models import User
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot

@@ -3,13 +3,13 @@
 import re
 from dataclasses import replace
 
-from planner.documents.build_steps.command_line import wrapped
-from planner.documents.change_chapters.folding.procedures import fold_tasks
-from planner.documents.change_chapters.folding.values_file import PATH
-from planner.documents.change_steps import task_steps, way_back_steps
-from planner.documents.content.steps import Checklist, Commands, prose
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import without_baseline
+from planner.engine.documents.build_steps.command_line import wrapped
+from planner.engine.documents.change_chapters.folding.procedures import fold_tasks
+from planner.engine.documents.change_chapters.folding.values_file import PATH
+from planner.engine.documents.change_steps import task_steps, way_back_steps
+from planner.engine.documents.content.steps import Checklist, Commands, prose
 from tests.build.hardware import server
 from tests.build.server_room import Site, cables_of
 from tests.build.simulated_cluster import lun

@@ -2,7 +2,10 @@
 
 import ipaddress
 
-from planner.documents.build_steps.plan_terms import (
+from planner.engine.analysis.capacity.storage_pool import pool_drives
+from planner.engine.core.host_ports import guest_networks, host_networks, uses_weights
+from planner.engine.core.plan import at_least
+from planner.engine.documents.build_steps.plan_terms import (
     BLOCK,
     csv_folder,
     disk_name,
@@ -11,11 +14,8 @@ from planner.documents.build_steps.plan_terms import (
     uses_mpio,
     uses_s2d,
 )
-from planner.documents.build_steps.storage_data import shared_volumes
-from planner.documents.build_steps.vm_data import PRIORITIES, has_tpm, vm_names
-from planner.engine.analysis.capacity.storage_pool import pool_drives
-from planner.engine.core.host_ports import guest_networks, host_networks, uses_weights
-from planner.engine.core.plan import at_least
+from planner.engine.documents.build_steps.storage_data import shared_volumes
+from planner.engine.documents.build_steps.vm_data import PRIORITIES, has_tpm, vm_names
 from tests.build.drivers import TECHNOLOGIES
 from tests.build.simulated_cluster import ONLY_TARGET
 

@@ -4,8 +4,8 @@ Switch ports get the VLANs that the network team's sheet lists. What they then c
 simulator to find out.
 """
 
-from planner.documents.build_steps.switch_ports import cable_networks
 from planner.engine.analysis.connections.cabled_ports import cabled_ports
+from planner.engine.documents.build_steps.switch_ports import cable_networks
 from planner.engine.schema import Switch
 from tests.build.simulated_cluster import ONLY_TARGET
 

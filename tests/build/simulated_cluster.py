@@ -7,16 +7,16 @@ import subprocess
 import sys
 from pathlib import Path
 
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.model import EVERY_NODE
-from planner.documents.build_steps.plan_terms import BLOCK, interface_alias, is_2008r2
-from planner.documents.build_steps.script_files import BUILD_NODE
-from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.build_steps.storage_data import min_path_count
-from planner.documents.build_steps.vm_data import TEST_VM, vm_names
-from planner.documents.cluster_report_script import NAME as SCRIPT
-from planner.documents.host_turns import first_node_names
-from planner.documents.wave_folder import wave_folder
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.model import EVERY_NODE
+from planner.engine.documents.build_steps.plan_terms import BLOCK, interface_alias, is_2008r2
+from planner.engine.documents.build_steps.script_files import BUILD_NODE
+from planner.engine.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.build_steps.storage_data import min_path_count
+from planner.engine.documents.build_steps.vm_data import TEST_VM, vm_names
+from planner.engine.documents.cluster_report_script import NAME as SCRIPT
+from planner.engine.documents.host_turns import first_node_names
+from planner.engine.documents.wave_folder import wave_folder
 from planner.engine.importers.cluster_report import read_cluster_report
 from tests.build.hardware import server
 from tests.documents.build_steps.commands import commands_of

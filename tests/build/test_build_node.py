@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_progress import all_tasks
-from planner.documents.build_steps.script_files import BUILD_NODE
+from planner.engine.documents.build_progress import all_tasks
+from planner.engine.documents.build_steps.script_files import BUILD_NODE
 from planner.engine.former_wording.released_titles import released_titles
 from planner.engine.importers.build_record import read_record
 from planner.engine.schema import OwnStep, OwnWork, StepNote

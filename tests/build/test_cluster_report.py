@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.cluster_report_script import report_script
 from planner.engine.as_built import compare_with_cluster
+from planner.engine.documents.cluster_report_script import report_script
 from planner.engine.importers.cluster_report import lay_over, new_plan
 from planner.engine.rules import check
 from tests.build.by_hand import CHANGES, is_command

@@ -2,7 +2,7 @@
 
 import re
 
-from planner.documents.cluster_report_script import NAME as SCRIPT
+from planner.engine.documents.cluster_report_script import NAME as SCRIPT
 from tests.designs import DESIGNS
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.documents.build_steps.script_files import BUILD_NODE
+from planner.engine.documents.build_steps.script_files import BUILD_NODE
 from tests.build.kits import ANSWERS
 from tests.build.planned import planned
 from tests.support.kept_hosts import one_kept_host

@@ -4,12 +4,12 @@ import re
 
 import pytest
 
-from planner.documents.build_progress import step_progress
-from planner.documents.build_steps.script_files import BUILD_NODE
-from planner.documents.content.document_info import Attempt
 from planner.engine.as_built import compare_with_cluster
 from planner.engine.core.plan import at_least
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_progress import step_progress
+from planner.engine.documents.build_steps.script_files import BUILD_NODE
+from planner.engine.documents.content.document_info import Attempt
 from planner.engine.importers.build_record import read_record
 from tests.build.kits import ANSWERS, KITS, small, with_fewer_copies
 from tests.build.planned import planned

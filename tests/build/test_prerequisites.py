@@ -2,7 +2,7 @@
 
 import subprocess
 
-from planner.documents.build_steps.script_files import BUILD_NODE
+from planner.engine.documents.build_steps.script_files import BUILD_NODE
 from tests.build.kits import KITS
 from tests.build.simulated_cluster import powershell
 

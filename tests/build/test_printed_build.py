@@ -6,14 +6,14 @@ from collections import Counter
 import pytest
 from lxml import html
 
-from planner.documents.build_plan import build_plan
-from planner.documents.build_steps.command_line import wrapped
-from planner.documents.build_steps.plan_terms import BLOCK
-from planner.documents.chapters.operation import duties
-from planner.documents.content.steps import Commands
-from planner.documents.html import document_html
 from planner.engine.core.grouping import by_key
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.build_steps.command_line import wrapped
+from planner.engine.documents.build_steps.plan_terms import BLOCK
+from planner.engine.documents.chapters.operation import duties
+from planner.engine.documents.content.steps import Commands
+from planner.engine.documents.html import document_html
 from planner.engine.rules import check
 from tests.build.kits import KITS
 from tests.build.planned import planned

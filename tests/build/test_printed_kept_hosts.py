@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.documents.build_steps.psd1 import write
+from planner.engine.documents.build_steps.psd1 import write
 from tests.build.engineer_on_site import CommandError
 from tests.build.planned import planned
 from tests.build.reusing_engineer import ReusingEngineer

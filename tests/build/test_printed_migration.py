@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps.command_line import wrapped
-from planner.documents.build_steps.hyper_v_migration import FIRST_STEP
-from planner.documents.build_steps.psd1 import Shown, write
-from planner.documents.build_steps.waves.route import EXISTING_HOSTS
-from planner.documents.content.steps import Commands
+from planner.engine.documents.build_steps.command_line import wrapped
+from planner.engine.documents.build_steps.hyper_v_migration import FIRST_STEP
+from planner.engine.documents.build_steps.psd1 import Shown, write
+from planner.engine.documents.build_steps.waves.route import EXISTING_HOSTS
+from planner.engine.documents.content.steps import Commands
 from tests.build.engineer_on_site import CommandError, as_new, filled_in
 from tests.build.hardware import server
 from tests.build.replacing_engineer import MIGRATION_ANSWERS

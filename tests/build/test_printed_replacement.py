@@ -4,8 +4,8 @@ from contextlib import contextmanager
 
 import pytest
 
-from planner.documents.build_steps.psd1 import write
-from planner.documents.change_steps import task_steps
+from planner.engine.documents.build_steps.psd1 import write
+from planner.engine.documents.change_steps import task_steps
 from tests.build.engineer_on_site import CommandError, OutageError
 from tests.build.replacing_engineer import VM_NAMES, ReplacingEngineer
 from tests.documents.replacements import replacement, without_last_vm

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from planner.documents.content.steps import Commands
+from planner.engine.documents.content.steps import Commands
 from tests.build.engineer_on_site import CommandError, EngineerOnSite
 from tests.documents.change_steps.changes import change
 from tests.documents.test_folded_tasks import blocks_of

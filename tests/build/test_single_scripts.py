@@ -5,10 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps.data_file import data_file
-from planner.documents.build_steps.script_files import COMMON
-from planner.documents.build_steps.vm_data import TEST_VM
 from planner.engine.core.plan import VERSIONS
+from planner.engine.documents.build_steps.data_file import data_file
+from planner.engine.documents.build_steps.script_files import COMMON
+from planner.engine.documents.build_steps.vm_data import TEST_VM
 from planner.engine.schema import RecoveryGroup
 from tests.build.kits import KITS, small
 from tests.build.planned import planned

@@ -4,9 +4,9 @@ import json
 
 import pytest
 
-from planner.documents.build_steps.script_files import FOLDER
-from planner.documents.wave_folder import wave_folder
 from planner.engine.core.plan import VERSIONS
+from planner.engine.documents.build_steps.script_files import FOLDER
+from planner.engine.documents.wave_folder import wave_folder
 from tests.build.collect_signatures import FILE
 from tests.build.kits import KITS
 from tests.change_plan.test_move_defaults import new_servers

@@ -7,9 +7,9 @@ from datetime import UTC, date, datetime
 import pytest
 
 import clusterwright
-from planner.documents.proposal.languages import LANGUAGES
-from planner.documents.proposal.proposal import complete_offer
 from planner.engine.change_plan import change_plan, dated_tasks
+from planner.engine.documents.proposal.languages import LANGUAGES
+from planner.engine.documents.proposal.proposal import complete_offer
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Offer
 from planner.engine.schema import OwnTask, TaskEdit

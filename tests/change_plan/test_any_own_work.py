@@ -3,7 +3,6 @@
 from contextlib import suppress
 from dataclasses import replace
 
-from planner.documents.work import work_stages
 from planner.engine import plan_json
 from planner.engine.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.engine.change_plan import change_plan
@@ -18,6 +17,7 @@ from planner.engine.core.baseline import without_baseline, without_own_work
 from planner.engine.core.device_ids import with_keys_updated
 from planner.engine.core.maintenance_window import WEEKDAYS
 from planner.engine.designer.questions.question import AnswersError
+from planner.engine.documents.work import work_stages
 from planner.engine.schema import MaintenanceWindow, OwnTask, TaskEdit
 from tests.change_plan.invariants import hardware
 from tests.change_plan.own_work import with_work

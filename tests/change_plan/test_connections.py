@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.change_steps.procedures import procedure
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.planned_changes import add_node, replace_array, replace_servers
+from planner.engine.documents.change_steps.procedures import procedure
 from tests.change_plan.second_opinion import objections
 from tests.change_plan.test_tasks import kinds, more_memory, sound, today_with, work_of
 from tests.documents.change_steps import changes

@@ -5,11 +5,11 @@ import re
 import pytest
 
 import clusterwright
-from planner.documents.proposal.preparation import prepare
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.paths import with_value
 from planner.engine.designer.planned_changes import add_node, replace_array
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers import offer_json
 from planner.engine.recommendation import recommend
 from tests.change_plan.test_guess_table import ONE_CARD_EACH, SMALL, advice, faster_cards

@@ -1,11 +1,11 @@
 """Tests how the VMs reach a new cluster on an array with little free space."""
 
 import clusterwright
-from planner.documents.build_steps.beside_cluster import built_plan
-from planner.documents.change_steps import task_steps
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.shared_space import short_for_copies
 from planner.engine.core.formatting import gib
+from planner.engine.documents.build_steps.beside_cluster import built_plan
+from planner.engine.documents.change_steps import task_steps
 from tests.change_plan.replacements import replacement
 from tests.support.running import running_cluster
 

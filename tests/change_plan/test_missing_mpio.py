@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.change_chapters.phrases import describe_change
-from planner.documents.change_steps import way_back_steps
-from planner.documents.proposal.change_scope import Measure, measures
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.documents.change_chapters.phrases import describe_change
+from planner.engine.documents.change_steps import way_back_steps
+from planner.engine.documents.proposal.change_scope import Measure, measures
 from planner.engine.recommendation import recommend
 from planner.engine.rules.fixes.quorum import with_disk_witness
 from tests.documents.change_steps.changes import SERVER, sound

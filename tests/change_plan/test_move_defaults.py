@@ -7,12 +7,12 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.documents.build_steps import steps
-from planner.documents.proposal.build_days import build_days
 from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
 from planner.engine.change_plan.kept_hosts.work import ReuseHost
 from planner.engine.change_plan.work import SetTemporaryWitness
 from planner.engine.core.paths import with_value
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.proposal.build_days import build_days
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.schema import Phase
 from planner.engine.schema import MaintenanceWindow, TaskEdit

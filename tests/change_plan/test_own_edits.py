@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.change_steps import task_steps
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
 from planner.engine.change_plan.keys import TaskKeys
@@ -15,6 +14,7 @@ from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.paths import with_value
 from planner.engine.core.rename_detection import apply_renames
 from planner.engine.designer.planned_changes import add_node, replace_servers
+from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import OwnTask, TaskEdit
 from tests.change_plan.own_work import LARGE_NODE, SMALL_NODE, improved, with_work
 from tests.change_plan.test_tasks import more_memory, sound

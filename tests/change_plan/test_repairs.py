@@ -4,8 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_progress import Task, step_progress
-from planner.documents.change_steps import task_steps
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
 from planner.engine.core.baseline import start_change
@@ -15,6 +13,8 @@ from planner.engine.core.lasting_faults import subject_after
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.stored_baseline import starts_from, with_shareable_baseline
 from planner.engine.designer.planned_changes import replace_servers
+from planner.engine.documents.build_progress import Task, step_progress
+from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import OwnWork, StepNote, Witness
 from planner.services.build_records import attempts, mark_tasks_complete, ticks_of
 from planner.services.plans.saving import create_plan

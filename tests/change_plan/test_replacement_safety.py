@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.english.offered_work import may_stop_vms
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.states import edited
 from planner.engine.core.formatting import gib
 from planner.engine.core.paths import with_value
 from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.documents.proposal.english.offered_work import may_stop_vms
 from tests.change_plan.replacements import ANSWERS, handover, replacement
 from tests.change_plan.test_new_cluster import MODEL, in_both, in_today
 from tests.support.running import running_cluster

@@ -5,13 +5,13 @@ from functools import cache
 
 import pytest
 
-from planner.documents.build_progress import step_progress
-from planner.documents.change_steps import task_steps
-from planner.documents.content.document_info import Attempt
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
 from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.documents.build_progress import step_progress
+from planner.engine.documents.change_steps import task_steps
+from planner.engine.documents.content.document_info import Attempt
 from planner.engine.importers.cluster_report import new_plan
 from planner.engine.schema import RecoveryGroup
 from planner.engine.schema.health import Observation

@@ -7,12 +7,12 @@ from random import Random
 import pytest
 
 import clusterwright
-from planner.documents.open_questions import APPLIANCES, open_questions
 from planner.engine.change_plan import change_plan
 from planner.engine.core.plan import with_migration
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.design import design
 from planner.engine.designer.stages.vms import vm_row
+from planner.engine.documents.open_questions import APPLIANCES, open_questions
 from planner.engine.importers.vms.inventory import PLAIN_LIST, Inventory
 from planner.engine.rules import check
 from planner.engine.schema import Application, VmSource

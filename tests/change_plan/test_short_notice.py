@@ -48,7 +48,7 @@ def test_document_has_the_dates_of_the_command(plan, monkeypatch):
         starts.append(dated_tasks(plan, info.dates).starts_on)
         return b""
 
-    monkeypatch.setattr("planner.documents.pdf.process.render", record_start)
+    monkeypatch.setattr("planner.engine.documents.pdf.process.render", record_start)
 
     clusterwright.pdf(plan, date="2027-03-06")
 

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.change_steps.procedures import procedure
 from planner.engine.as_built import compare_with_cluster
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.states import edited
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
 from planner.engine.designer.planned_changes import add_node
+from planner.engine.documents.change_steps.procedures import procedure
 from planner.engine.importers.cluster_report import new_plan
 from tests.change_plan.second_opinion import objections
 from tests.change_plan.test_new_cluster import old_cluster, replaced

@@ -11,8 +11,8 @@ import pytest
 import clusterwright
 from planner import cli
 from planner.cli.parser import build_parser
-from planner.documents.pdf import process
 from planner.engine import plan_json
+from planner.engine.documents.pdf import process
 from tests.project.test_repository import ROOT
 from tests.support.builders import EXAMPLES
 

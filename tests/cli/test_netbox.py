@@ -6,10 +6,10 @@ from dataclasses import replace
 import pytest
 
 from planner import cli
-from planner.documents.netbox.mapping import netbox_objects
-from planner.documents.netbox.objects import KINDS, slug
-from planner.documents.netbox.rest import NetBox, NetBoxError, error_messages
 from planner.engine import plan_json
+from planner.engine.documents.netbox.mapping import netbox_objects
+from planner.engine.documents.netbox.objects import KINDS, slug
+from planner.engine.documents.netbox.rest import NetBox, NetBoxError, error_messages
 from planner.engine.schema import Client, Cluster, Site
 from tests.support.builders import a_plan, example
 from tests.support.netbox_api import LATER, TOKEN, StandIn

@@ -61,7 +61,7 @@ def update_software(monkeypatch):
     """Return a function that installs a version which estimates one more day of work."""
 
     def update():
-        monkeypatch.setattr("planner.documents.proposal.change_days.HANDOVER_DAYS", 1.5)
+        monkeypatch.setattr("planner.engine.documents.proposal.change_days.HANDOVER_DAYS", 1.5)
         monkeypatch.setattr("planner.__version__", "99.0.0")
 
     return update

@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.build_progress import (
+from planner.engine import plan_json
+from planner.engine.documents.build_progress import (
     ONCE,
     Task,
     TaskIndex,
@@ -13,9 +14,8 @@ from planner.documents.build_progress import (
     earlier_attempts,
     step_progress,
 )
-from planner.documents.chapters.build_record import build_record
-from planner.documents.content.document_info import Attempt
-from planner.engine import plan_json
+from planner.engine.documents.chapters.build_record import build_record
+from planner.engine.documents.content.document_info import Attempt
 from planner.engine.former_wording.released_titles import key_of_released_title
 from planner.engine.importers.build_record import read_record
 from planner.services import build_records

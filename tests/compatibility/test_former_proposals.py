@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.english.standard_texts import TEXTS
-from planner.documents.proposal.english.stored_prices import is_name_of
-from planner.documents.proposal.english.words import quantity
-from planner.documents.proposal.preparation import prepare
 from planner.engine.core.price_list import ListedPrice
+from planner.engine.documents.proposal.english.standard_texts import TEXTS
+from planner.engine.documents.proposal.english.stored_prices import is_name_of
+from planner.engine.documents.proposal.english.words import quantity
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.former_wording.proposal_texts import CLAUSE_KEYS
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.licenses import DESKTOPS

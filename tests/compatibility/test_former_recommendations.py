@@ -5,8 +5,8 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.documents.build_plan import DocumentInfo, build_plan
 from planner.engine.core.ownership import added_cards
+from planner.engine.documents.build_plan import DocumentInfo, build_plan
 from planner.services.plans.today import plan_change
 from tests.support.projects import a_running_project
 from tests.support.purchases import ordered

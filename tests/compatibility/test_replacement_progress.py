@@ -5,10 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from planner.documents.build_progress import acceptance_progress, earlier_attempts, step_progress
-from planner.documents.content.document_info import Attempt
 from planner.engine import plan_json
 from planner.engine.core.paths import with_value
+from planner.engine.documents.build_progress import (
+    acceptance_progress,
+    earlier_attempts,
+    step_progress,
+)
+from planner.engine.documents.content.document_info import Attempt
 from tests.change_plan.test_new_cluster import with_new_array
 
 FILE = Path(__file__).parent.parent / "data" / "replacement-progress.json"

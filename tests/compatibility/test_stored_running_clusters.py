@@ -5,13 +5,13 @@ from functools import cache
 
 import pytest
 
-from planner.documents.proposal.hardware_prices import plan_prices
-from planner.documents.proposal.languages import LANGUAGES
 from planner.engine.core.baseline import start_change
 from planner.engine.core.ownership import as_today
 from planner.engine.core.paths import with_value
 from planner.engine.core.pending_purchases import as_change, improved_in_place
 from planner.engine.designer.planned_changes import add_node
+from planner.engine.documents.proposal.hardware_prices import plan_prices
+from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.importers.cluster_report.as_read import new_plan
 from planner.engine.importers.cluster_report.report import read_cluster_report
 from planner.engine.offers.pieces import pieces

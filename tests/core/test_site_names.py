@@ -7,8 +7,6 @@ from itertools import count
 import pytest
 
 from clusterwright import fail
-from planner.documents.build_plan import build_plan
-from planner.documents.netbox.mapping import netbox_objects
 from planner.engine import plan_json
 from planner.engine.analysis.connections.cables import cables
 from planner.engine.analysis.connections.racks import racks
@@ -18,6 +16,8 @@ from planner.engine.analysis.quorum.sites import site_topology
 from planner.engine.core.references import reference_faults
 from planner.engine.core.renaming import canonical
 from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, standalone_svg
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.netbox.mapping import netbox_objects
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import RULES, check
 from planner.engine.rules.queries.network import highest_weights

@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 
 from clusterwright import quick_start
-from planner.documents.build_steps.plan_terms import disk_name
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import existing_device, start_change
 from planner.engine.core.corrections import apply_corrections
@@ -17,6 +16,7 @@ from planner.engine.designer.planned_changes import replace_array
 from planner.engine.designer.questions.volumes import VolumeRow
 from planner.engine.designer.stages.storage import shared_volumes
 from planner.engine.designer.stages.vms import vm_row
+from planner.engine.documents.build_steps.plan_terms import disk_name
 from planner.engine.plan_json import dumps, loads
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check

@@ -2,13 +2,13 @@
 
 import pytest
 
-from planner.documents.build_steps.node_data import node_data
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.analysis.network_layout.proposed_addresses import proposed_addresses
 from planner.engine.core.paths import with_value
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_steps.node_data import node_data
 from planner.engine.recommendation import recommend
 from tests.analysis.failures.designs import fail
 from tests.recommendation.designs import faults

@@ -3,8 +3,6 @@
 from dataclasses import replace
 from unittest.mock import patch
 
-from planner.documents.proposal import failures
-from planner.documents.proposal.failure_lines import failure_lines
 from planner.engine.analysis.capacity import license_needs
 from planner.engine.core.grouping import by_key
 from planner.engine.core.value_changes import changes, changes_at
@@ -12,6 +10,8 @@ from planner.engine.designer import followed
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.stages.vms import vm_row
+from planner.engine.documents.proposal import failures
+from planner.engine.documents.proposal.failure_lines import failure_lines
 from planner.engine.offers import licenses
 
 

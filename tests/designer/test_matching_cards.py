@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.documents.proposal.change_scope import Measure, measures
 from planner.engine.designer.change_request import ChangeRequest
 from planner.engine.designer.planned_changes import upgrade_windows
+from planner.engine.documents.proposal.change_scope import Measure, measures
 from planner.engine.recommendation import recommend
 from planner.engine.recommendation.requested_change import plan_request
 from tests.documents.change_steps.changes import sound

@@ -6,10 +6,10 @@ from functools import cache
 
 import pytest
 
-from planner.documents.build_plan import build_plan
-from planner.documents.chapters.prerequisites import team_sheets
-from planner.documents.content.blocks import Figure
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.chapters.prerequisites import team_sheets
+from planner.engine.documents.content.blocks import Figure
 from planner.engine.rules import check
 from tests.designs import DESIGNS
 from tests.designs.answered import answered

@@ -6,10 +6,10 @@ from types import UnionType
 from typing import Annotated, Union, get_args, get_origin
 from zlib import crc32
 
-from planner.documents.content.document_info import DocumentInfo
 from planner.engine.core.branding import LOGO_START
 from planner.engine.core.references import ref_of
 from planner.engine.core.structure import field_annotations
+from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.schema.fields import FreeText, Normalized
 
 # Strings that must appear verbatim in a document and must not be interpreted.

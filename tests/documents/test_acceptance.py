@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.acceptance.numbered import CITABLE_FACTS, numbered_tests
-from planner.documents.chapters.acceptance import acceptance_tests
+from planner.engine.documents.acceptance.numbered import CITABLE_FACTS, numbered_tests
+from planner.engine.documents.chapters.acceptance import acceptance_tests
 from planner.engine.rules.facts import facts
 from planner.engine.schema import Directory
 from tests.documents.build_steps.plans import by_key as steps_by_key, printed

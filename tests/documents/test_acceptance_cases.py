@@ -5,16 +5,16 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.acceptance.failure_actions import ALIGN_ARRAYS
-from planner.documents.acceptance.numbered import numbered_tests
-from planner.documents.acceptance.test_cases import choose_failover_tests
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.plan_terms import is_rolling_upgrade
-from planner.documents.chapters.acceptance import untested_failures
 from planner.engine.analysis.failures import components_of, simulate_failure
 from planner.engine.analysis.failures.components import components_text
 from planner.engine.analysis.failures.vm_outcomes import SharedResults
 from planner.engine.analysis.placement.drain import drain_node
+from planner.engine.documents.acceptance.failure_actions import ALIGN_ARRAYS
+from planner.engine.documents.acceptance.numbered import numbered_tests
+from planner.engine.documents.acceptance.test_cases import choose_failover_tests
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
+from planner.engine.documents.chapters.acceptance import untested_failures
 from planner.engine.schema import Quorum, Witness
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.build_steps.plans import printed

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.acceptance.numbered import numbered_tests
-from planner.documents.acceptance.vms import MAINTENANCE
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.plan_terms import hyper_v_switch_name
-from planner.documents.chapters.acceptance import untested_failures
-from planner.documents.chapters.operation import duties
+from planner.engine.documents.acceptance.numbered import numbered_tests
+from planner.engine.documents.acceptance.vms import MAINTENANCE
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.plan_terms import hyper_v_switch_name
+from planner.engine.documents.chapters.acceptance import untested_failures
+from planner.engine.documents.chapters.operation import duties
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.build_steps.plans import by_key as steps_by_key, printed
 from tests.documents.corpus import plan_named

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.acceptance.numbered import numbered_tests
-from planner.documents.acceptance.test_cases import choose_failover_tests
-from planner.documents.build_steps.hosts import QUORUM_BUG
-from planner.documents.chapters.acceptance import acceptance_tests
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.acceptance.numbered import numbered_tests
+from planner.engine.documents.acceptance.test_cases import choose_failover_tests
+from planner.engine.documents.build_steps.hosts import QUORUM_BUG
+from planner.engine.documents.chapters.acceptance import acceptance_tests
 from planner.engine.rules import check
 from planner.engine.schema import VmNic
 from tests.documents.build_steps.plans import by_key, listed, of_version

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps import steps
-from planner.documents.chapters.procedures import procedures
-from planner.documents.chapters.storage import array_table
 from planner.engine.analysis.connections.cabled_ports import cabled_ports
 from planner.engine.analysis.connections.racks import racks
 from planner.engine.core.hosted_arrays import host_of, is_hosted, mirror_networks
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.chapters.procedures import procedures
+from planner.engine.documents.chapters.storage import array_table
 from planner.engine.rules.base import Unknown
 from planner.engine.rules.checks.network.addresses import duplicate_address
 from planner.engine.rules.checks.quorum.sites import replica_too_far_away

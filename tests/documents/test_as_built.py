@@ -1,9 +1,9 @@
 """Tests for the as-built chapter, which reports how the running cluster deviates from the plan."""
 
-from planner.documents.build_plan import build_plan
-from planner.documents.content.document_info import DocumentInfo
 from planner.engine import plan_json
 from planner.engine.as_built import compare_with_cluster
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.importers.cluster_report import read_cluster_report
 from planner.engine.rules import check
 from tests.as_built.test_comparison import without_witness

@@ -5,17 +5,17 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.documents.build_steps.data_file import plan_data
-from planner.documents.deal import deal
-from planner.documents.proposal.build_days import build_minutes
-from planner.documents.proposal.preparation import unpriced_purchase_remarks
-from planner.documents.work import work_stages
 from planner.engine.analysis.backup_storage import backup_tb
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.faults import InputError
 from planner.engine.core.vms import total_load
 from planner.engine.designer.questions.backup import SuppliedBackup
+from planner.engine.documents.build_steps.data_file import plan_data
+from planner.engine.documents.deal import deal
+from planner.engine.documents.proposal.build_days import build_minutes
+from planner.engine.documents.proposal.preparation import unpriced_purchase_remarks
+from planner.engine.documents.work import work_stages
 from planner.engine.schema import OtherServer
 from planner.services.plans.saving import create_plan
 from planner.web.order.goods import describe_goods

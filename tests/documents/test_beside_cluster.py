@@ -6,8 +6,6 @@ from functools import cache
 
 import pytest
 
-from planner.documents.open_questions import open_questions
-from planner.documents.proposal.english.measures import change_name
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.assumptions import assumed_places, confirm
@@ -15,6 +13,8 @@ from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
 from planner.engine.core.rename_detection import apply_renames
 from planner.engine.designer.planned_changes import replace_array, replace_servers
+from planner.engine.documents.open_questions import open_questions
+from planner.engine.documents.proposal.english.measures import change_name
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check

@@ -10,19 +10,19 @@ import pytest
 from PIL import ImageChops
 
 from bench.plans import plan_of
-from planner.documents.build_plan import annex, build_plan
-from planner.documents.build_progress import Task
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.command_line import wrap_command
-from planner.documents.chapters.acceptance import acceptance_tests
-from planner.documents.chapters.failures import failure_matrix_blocks
-from planner.documents.content.blocks import DASH, Figure, Heading, Table, TableCell
-from planner.documents.content.boxes import progress_boxes, strip_common_prefix
-from planner.documents.content.lean import lean
-from planner.documents.html import document_html
-from planner.documents.optional_chapters import CHAPTERS
-from planner.documents.prerequisites import prerequisites
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_plan import annex, build_plan
+from planner.engine.documents.build_progress import Task
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.command_line import wrap_command
+from planner.engine.documents.chapters.acceptance import acceptance_tests
+from planner.engine.documents.chapters.failures import failure_matrix_blocks
+from planner.engine.documents.content.blocks import DASH, Figure, Heading, Table, TableCell
+from planner.engine.documents.content.boxes import progress_boxes, strip_common_prefix
+from planner.engine.documents.content.lean import lean
+from planner.engine.documents.html import document_html
+from planner.engine.documents.optional_chapters import CHAPTERS
+from planner.engine.documents.prerequisites import prerequisites
 from planner.engine.rules import check
 from planner.engine.schema import Operations, Requirement
 from tests.documents.conftest import DESIGNS, INFO, ISSUED, RARELY_PRINTED, example, html_of

@@ -8,13 +8,13 @@ import pytest
 from lxml import html
 
 import clusterwright
-from planner.documents.build_steps.preparation import rack_and_cables
-from planner.documents.chapters.acceptance import acceptance_tests
-from planner.documents.chapters.storage import lun_table
-from planner.documents.content.blocks import Figure, Table
-from planner.documents.content.steps import Caution
-from planner.documents.html import document_html
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_steps.preparation import rack_and_cables
+from planner.engine.documents.chapters.acceptance import acceptance_tests
+from planner.engine.documents.chapters.storage import lun_table
+from planner.engine.documents.content.blocks import Figure, Table
+from planner.engine.documents.content.steps import Caution
+from planner.engine.documents.html import document_html
 from tests.documents.conftest import INFO
 from tests.documents.corpus import document_named, plan_named, texts_of
 from tests.documents.test_team_sheets import column

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_plan import build_plan
-from planner.documents.build_progress import (
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.build_progress import (
     ONCE,
     Task,
     TaskIndex,
@@ -16,11 +16,11 @@ from planner.documents.build_progress import (
     build_state,
     step_progress,
 )
-from planner.documents.chapters.acceptance import acceptance_tests
-from planner.documents.chapters.build_steps import stages
-from planner.documents.content.document_info import Attempt, DocumentInfo
-from planner.documents.content.steps import StepBlock
-from planner.documents.word.writer import write_word
+from planner.engine.documents.chapters.acceptance import acceptance_tests
+from planner.engine.documents.chapters.build_steps import stages
+from planner.engine.documents.content.document_info import Attempt, DocumentInfo
+from planner.engine.documents.content.steps import StepBlock
+from planner.engine.documents.word.writer import write_word
 from planner.engine.rules import check
 from tests.documents.conftest import INFO, example
 from tests.documents.proposal.reading import no_pictures, word_text

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.documents.cable_sheet import cables
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.cable_sheet import cables
 from tests.designs import DESIGNS
 from tests.support.builders import example
 

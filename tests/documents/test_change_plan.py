@@ -9,26 +9,26 @@ import pytest
 from openpyxl import load_workbook
 from pypdf import PdfReader
 
-from planner.documents.build_plan import annex
-from planner.documents.build_progress import build_state, step_progress
-from planner.documents.build_zip import pack
-from planner.documents.content.blocks import TEXT_WIDTH_MM, Panels, Table
-from planner.documents.content.document_info import Attempt
-from planner.documents.content.one_page import MM_PER_POINT
-from planner.documents.content.steps import StepBlock
-from planner.documents.netbox.mapping import netbox_objects
-from planner.documents.open_questions import due_questions
-from planner.documents.printing import build_plan_document
-from planner.documents.proposal.english.change_downtime import client_downtime
-from planner.documents.registers import register_workbook
-from planner.documents.word.writer import write_word
-from planner.documents.work import work_stages
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
 from planner.engine.designer.planned_changes import add_node, upgrade_windows
 from planner.engine.diagrams.cluster.labels import SPEC
+from planner.engine.documents.build_plan import annex
+from planner.engine.documents.build_progress import build_state, step_progress
+from planner.engine.documents.build_zip import pack
+from planner.engine.documents.content.blocks import TEXT_WIDTH_MM, Panels, Table
+from planner.engine.documents.content.document_info import Attempt
+from planner.engine.documents.content.one_page import MM_PER_POINT
+from planner.engine.documents.content.steps import StepBlock
+from planner.engine.documents.netbox.mapping import netbox_objects
+from planner.engine.documents.open_questions import due_questions
+from planner.engine.documents.printing import build_plan_document
+from planner.engine.documents.proposal.english.change_downtime import client_downtime
+from planner.engine.documents.registers import register_workbook
+from planner.engine.documents.word.writer import write_word
+from planner.engine.documents.work import work_stages
 from planner.engine.rules import check
 from tests.documents.change_steps.changes import CHANGES, change, sound
 from tests.documents.conftest import INFO, ISSUED

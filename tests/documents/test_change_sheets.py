@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.change_chapters.approval_page import change_title
-from planner.documents.change_chapters.team_sheets import team_sheets
-from planner.documents.content.blocks import Table
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.designer.planned_changes import add_node, replace_servers, replace_switches
+from planner.engine.documents.change_chapters.approval_page import change_title
+from planner.engine.documents.change_chapters.team_sheets import team_sheets
+from planner.engine.documents.content.blocks import Table
 from planner.engine.recommendation import recommend
 from planner.engine.schema import OwnTask, OwnWork
 from tests.change_plan.test_connections import answered

@@ -2,11 +2,11 @@ import dataclasses
 
 import pytest
 
-from planner.documents.chapters import findings, quorum, storage
-from planner.documents.chapters.memory import memory as memory_of
-from planner.documents.content.blocks import make_cell
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.html import document_engine
+from planner.engine.documents.chapters import findings, quorum, storage
+from planner.engine.documents.chapters.memory import memory as memory_of
+from planner.engine.documents.content.blocks import make_cell
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.html import document_engine
 from planner.engine.rules import check
 from planner.engine.schema import AcceptedFinding
 from tests.documents.conftest import example

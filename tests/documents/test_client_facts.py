@@ -2,10 +2,6 @@
 
 from dataclasses import replace
 
-from planner.documents.build_steps.guesses import Guess
-from planner.documents.change_chapters import team_values
-from planner.documents.change_steps.blanks import with_guesses
-from planner.documents.chapters.summary_failures import failures_by_kind
 from planner.engine.analysis.capacity.array_space import array_spaces
 from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.assumptions import is_assumed
@@ -15,6 +11,10 @@ from planner.engine.core.vms import AVERAGE_VM_NAMES
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.planned_changes import add_node, replace_array
 from planner.engine.designer.questions.volumes import VolumeRow
+from planner.engine.documents.build_steps.guesses import Guess
+from planner.engine.documents.change_chapters import team_values
+from planner.engine.documents.change_steps.blanks import with_guesses
+from planner.engine.documents.chapters.summary_failures import failures_by_kind
 from planner.engine.recommendation import recommend
 from planner.engine.rules import RULES
 from planner.engine.schema import Observation

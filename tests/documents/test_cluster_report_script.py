@@ -5,9 +5,9 @@ import re
 
 import pytest
 
-from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.cluster_report_script import report_script
 from planner.engine.core.plan import VERSIONS
+from planner.engine.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.cluster_report_script import report_script
 from tests.documents.build_steps.commands import commands_of
 from tests.documents.build_steps.plans import read
 from tests.documents.build_steps.test_scripts import cmdlets

@@ -5,10 +5,10 @@ import io
 import docx
 import pytest
 
-from planner.documents.content.blocks import Heading, Section, Table, TableCell
-from planner.documents.content.document import ACCENT, Document
-from planner.documents.word.tables import CELL_GAP_MM
-from planner.documents.word.writer import write_word
+from planner.engine.documents.content.blocks import Heading, Section, Table, TableCell
+from planner.engine.documents.content.document import ACCENT, Document
+from planner.engine.documents.word.tables import CELL_GAP_MM
+from planner.engine.documents.word.writer import write_word
 from tests.documents.proposal.reading import no_pictures
 
 READY_MM = 9.4  # the width of "Ready" in bold Calibri at 10.5 points

@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from planner.documents.build_steps.command_line import LINE_LENGTH, command, wrap_command
-from planner.documents.content.steps import Commands, StepBlock
-from planner.documents.pdf.long_words import PAGE_PT
+from planner.engine.documents.build_steps.command_line import LINE_LENGTH, command, wrap_command
+from planner.engine.documents.content.steps import Commands, StepBlock
+from planner.engine.documents.pdf.long_words import PAGE_PT
 from tests.documents.corpus import document_named, for_every_plan
 
 # From print-steps.css: the indent with the padding, a label, and a character at 8.5 pt.

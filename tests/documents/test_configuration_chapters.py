@@ -3,17 +3,17 @@
 import re
 from dataclasses import replace
 
-from planner.documents.chapters.iscsi_sessions import expected_paths
-from planner.documents.chapters.nodes import nodes
-from planner.documents.chapters.settings import settings
-from planner.documents.chapters.storage_layout import storage_layout
-from planner.documents.chapters.vms import MAX_ROWS, vms
-from planner.documents.chapters.wiring import wiring
-from planner.documents.content.blocks import Figure, Heading, Table, TableCell
-from planner.documents.content.lean import fit_columns, lean
 from planner.engine.analysis.network_atc import intents
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.diagrams.text import ELLIPSIS
+from planner.engine.documents.chapters.iscsi_sessions import expected_paths
+from planner.engine.documents.chapters.nodes import nodes
+from planner.engine.documents.chapters.settings import settings
+from planner.engine.documents.chapters.storage_layout import storage_layout
+from planner.engine.documents.chapters.vms import MAX_ROWS, vms
+from planner.engine.documents.chapters.wiring import wiring
+from planner.engine.documents.content.blocks import Figure, Heading, Table, TableCell
+from planner.engine.documents.content.lean import fit_columns, lean
 from tests.documents.corpus import for_every_plan, plan_named, random_answers, texts_of
 from tests.documents.test_script_values import printed_text
 from tests.support.switches import without_links

@@ -6,12 +6,25 @@ from typing import get_args
 import pytest
 from django.utils.safestring import SafeString
 
-from planner.documents.content import blocks
-from planner.documents.content.blocks import Column, Heading, Section, Strong, TableCell, table
-from planner.documents.content.document import Document, change_texts, tint
-from planner.documents.content.steps import AcceptanceTable, Caution, Checkbox, Commands, StepBlock
-from planner.documents.html import document_html
-from planner.documents.word.writer import write_word
+from planner.engine.documents.content import blocks
+from planner.engine.documents.content.blocks import (
+    Column,
+    Heading,
+    Section,
+    Strong,
+    TableCell,
+    table,
+)
+from planner.engine.documents.content.document import Document, change_texts, tint
+from planner.engine.documents.content.steps import (
+    AcceptanceTable,
+    Caution,
+    Checkbox,
+    Commands,
+    StepBlock,
+)
+from planner.engine.documents.html import document_html
+from planner.engine.documents.word.writer import write_word
 from planner.engine.schema.fields import printable_text
 from tests.documents.proposal.reading import Html, no_pictures, word_text
 

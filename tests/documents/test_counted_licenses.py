@@ -5,14 +5,14 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.documents.deal import deal
-from planner.documents.deal.covers import kinds_of
-from planner.documents.deal.sold_goods import for_cluster
-from planner.documents.deal.uncounted import may_also_need
-from planner.documents.proposal.preparation import unpriced_purchase_remarks
 from planner.engine.core.baseline import start_change
 from planner.engine.core.faults import InputError
 from planner.engine.designer.shared_workload import follow_workload
+from planner.engine.documents.deal import deal
+from planner.engine.documents.deal.covers import kinds_of
+from planner.engine.documents.deal.sold_goods import for_cluster
+from planner.engine.documents.deal.uncounted import may_also_need
+from planner.engine.documents.proposal.preparation import unpriced_purchase_remarks
 from planner.engine.offers.clusters import plan_of_clusters
 from planner.services.plans.saving import create_plan
 from tests.agreement.extras import Job, today

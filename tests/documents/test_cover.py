@@ -7,13 +7,13 @@ import docx
 import pypdf
 import pytest
 
-from planner.documents.build_plan import build_plan
-from planner.documents.chapters.cover import subtitle
-from planner.documents.content.blocks import Figure
-from planner.documents.html import document_html
-from planner.documents.pdf.typesetter import Typesetter
-from planner.documents.word.writer import write_word
 from planner.engine.diagrams.cluster import draw_cluster, standalone_svg
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.chapters.cover import subtitle
+from planner.engine.documents.content.blocks import Figure
+from planner.engine.documents.html import document_html
+from planner.engine.documents.pdf.typesetter import Typesetter
+from planner.engine.documents.word.writer import write_word
 from planner.engine.rules import check
 from planner.engine.schema import Client
 from planner.web.findings.findings import verdict_sentence

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.acceptance.test_cases import choose_failover_tests
-from planner.documents.build_steps import steps
+from planner.engine.documents.acceptance.test_cases import choose_failover_tests
+from planner.engine.documents.build_steps import steps
 from tests.documents.build_steps.plans import remedy
 from tests.support.builders import example
 

@@ -4,26 +4,26 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.cable_sheet import cables
-from planner.documents.chapters.approval import approval
-from planner.documents.chapters.bill_of_materials import materials
-from planner.documents.chapters.decisions import decisions
-from planner.documents.chapters.failure_summary import describe_result, failure_table
-from planner.documents.chapters.nodes import network_tables
-from planner.documents.chapters.storage import array_table
-from planner.documents.chapters.storage_sizing import storage_sizing
-from planner.documents.chapters.verdict_reason import verdict_label
-from planner.documents.chapters.vms import vms
-from planner.documents.deal.uncounted import may_also_need
-from planner.documents.network_sheets import roce_ports
-from planner.documents.prerequisites.assumed import assumed_statements
-from planner.documents.prerequisites.directory import directory
-from planner.documents.prerequisites.network import network
-from planner.documents.prerequisites.storage import storage
-from planner.documents.vm_sheets import vms_by_name
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.topic_values import guests
+from planner.engine.documents.cable_sheet import cables
+from planner.engine.documents.chapters.approval import approval
+from planner.engine.documents.chapters.bill_of_materials import materials
+from planner.engine.documents.chapters.decisions import decisions
+from planner.engine.documents.chapters.failure_summary import describe_result, failure_table
+from planner.engine.documents.chapters.nodes import network_tables
+from planner.engine.documents.chapters.storage import array_table
+from planner.engine.documents.chapters.storage_sizing import storage_sizing
+from planner.engine.documents.chapters.verdict_reason import verdict_label
+from planner.engine.documents.chapters.vms import vms
+from planner.engine.documents.deal.uncounted import may_also_need
+from planner.engine.documents.network_sheets import roce_ports
+from planner.engine.documents.prerequisites.assumed import assumed_statements
+from planner.engine.documents.prerequisites.directory import directory
+from planner.engine.documents.prerequisites.network import network
+from planner.engine.documents.prerequisites.storage import storage
+from planner.engine.documents.vm_sheets import vms_by_name
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of

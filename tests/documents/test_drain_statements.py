@@ -5,12 +5,16 @@ from datetime import date
 
 import pytest
 
-from planner.documents.acceptance.conditions import maintenance_limit
-from planner.documents.chapters.node_drain import drain_answer, drain_one_by_one, round_answer
-from planner.documents.proposal.facts import Facts
 from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.core.paths import replace_at
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.acceptance.conditions import maintenance_limit
+from planner.engine.documents.chapters.node_drain import (
+    drain_answer,
+    drain_one_by_one,
+    round_answer,
+)
+from planner.engine.documents.proposal.facts import Facts
 from planner.engine.rules import check
 from tests.analysis.placement.test_drain_processors import AMD, INTEL, NEW_XEON, OLD_XEON, cluster
 from tests.documents.test_opening_chapters import summary_of

@@ -4,14 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.acceptance.vms import MAINTENANCE
-from planner.documents.chapters import (
-    operation,
-    sources,
-)
-from planner.documents.chapters.procedures import procedures
-from planner.documents.content.steps import prose
 from planner.engine.core.plan import VERSIONS
+from planner.engine.documents.acceptance.vms import MAINTENANCE
+from planner.engine.documents.chapters import operation, sources
+from planner.engine.documents.chapters.procedures import procedures
+from planner.engine.documents.content.steps import prose
 from planner.engine.rules import check
 from planner.engine.rules.facts import facts
 from planner.engine.schema import Directory, Quorum, Witness

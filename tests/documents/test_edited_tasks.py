@@ -7,11 +7,11 @@ import pytest
 from lxml import html
 from openpyxl import load_workbook
 
-from planner.documents.printing import build_plan_document
-from planner.documents.registers import register_workbook
-from planner.documents.word.writer import write_word
 from planner.engine.change_plan import change_plan
 from planner.engine.designer.planned_changes import add_node
+from planner.engine.documents.printing import build_plan_document
+from planner.engine.documents.registers import register_workbook
+from planner.engine.documents.word.writer import write_word
 from planner.engine.schema import OwnTask, TaskEdit
 from tests.change_plan.own_work import improved, with_work
 from tests.change_plan.test_own_edits import new_cluster

@@ -1,5 +1,5 @@
-from planner.documents.chapters.failures import restart_blocks
-from planner.documents.content.blocks import Text
+from planner.engine.documents.chapters.failures import restart_blocks
+from planner.engine.documents.content.blocks import Text
 from planner.engine.schema import CapacityPolicy
 from tests.documents.test_chapter_tables import texts
 from tests.support.builders import a_node, a_plan, a_vm

@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.documents.chapters.values import values
-from planner.documents.content.blocks import Table
-from planner.documents.deal.uncounted import may_also_need
+from planner.engine.documents.chapters.values import values
+from planner.engine.documents.content.blocks import Table
+from planner.engine.documents.deal.uncounted import may_also_need
 from tests.documents.proposal.test_promises import text_of
 from tests.support.printed_jobs import (
     FC,

@@ -9,20 +9,20 @@ from functools import cache
 import pytest
 from pypdf import PdfReader
 
-from planner.documents.build_steps.model import once
-from planner.documents.change_chapters.folding.procedures import fold, fold_tasks
-from planner.documents.change_chapters.folding.turns import Turn
-from planner.documents.change_chapters.step_blocks import StepWriter
-from planner.documents.change_steps import task_steps
-from planner.documents.change_steps.blank_scopes import BlankScopes
-from planner.documents.content.blocks import Table
-from planner.documents.content.document_info import Attempt
-from planner.documents.content.steps import Caution, Checklist, Commands, StepBlock
-from planner.documents.printing import build_plan_document
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
 from planner.engine.designer.planned_changes import replace_array, replace_servers, upgrade_windows
+from planner.engine.documents.build_steps.model import once
+from planner.engine.documents.change_chapters.folding.procedures import fold, fold_tasks
+from planner.engine.documents.change_chapters.folding.turns import Turn
+from planner.engine.documents.change_chapters.step_blocks import StepWriter
+from planner.engine.documents.change_steps import task_steps
+from planner.engine.documents.change_steps.blank_scopes import BlankScopes
+from planner.engine.documents.content.blocks import Table
+from planner.engine.documents.content.document_info import Attempt
+from planner.engine.documents.content.steps import Caution, Checklist, Commands, StepBlock
+from planner.engine.documents.printing import build_plan_document
 from planner.engine.schema import OwnStep, OwnWork, StepNote
 from planner.engine.schema.work import MaintenanceWindow, TaskEdit
 from tests.change_plan.random_changes import random_change

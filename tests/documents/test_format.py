@@ -2,8 +2,8 @@ import datetime
 
 import pytest
 
-from planner.documents.content.blocks import column_percentages
 from planner.engine.core import formatting
+from planner.engine.documents.content.blocks import column_percentages
 from planner.templatetags import plan_format
 
 

@@ -2,7 +2,7 @@
 
 import resource
 
-from planner.documents.pdf.frame_stack import call_with_reserved_stack
+from planner.engine.documents.pdf.frame_stack import call_with_reserved_stack
 
 
 def descend(depth):

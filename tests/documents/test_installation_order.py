@@ -3,10 +3,10 @@
 import re
 from dataclasses import replace
 
-from planner.documents import build_steps
-from planner.documents.build_steps.preparation import rack_and_cables
-from planner.documents.prerequisites import prerequisites
-from planner.documents.prerequisites.storage import storage
+from planner.engine.documents import build_steps
+from planner.engine.documents.build_steps.preparation import rack_and_cables
+from planner.engine.documents.prerequisites import prerequisites
+from planner.engine.documents.prerequisites.storage import storage
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 

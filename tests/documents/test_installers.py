@@ -6,14 +6,14 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.documents.change_steps import task_steps
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.english.offered_work import client_duties, offered_work
-from planner.documents.proposal.preparation import prepare
-from planner.documents.work import work_stages
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.documents.change_steps import task_steps
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.proposal.english.offered_work import client_duties, offered_work
+from planner.engine.documents.proposal.preparation import prepare
+from planner.engine.documents.work import work_stages
 from planner.engine.schema import TaskEdit
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_dates import memory_upgrade

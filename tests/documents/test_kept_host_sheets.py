@@ -6,26 +6,29 @@ from functools import cache
 
 import pytest
 
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.conversion.procedure import ROLL_BACK
-from planner.documents.build_steps.kept_hosts.esxi import empty_esxi_host
-from planner.documents.build_steps.move import retire_hosts
-from planner.documents.build_steps.step_list import step_data
-from planner.documents.chapters.approval import erasure_warning
-from planner.documents.chapters.cover import cover
-from planner.documents.chapters.migration_schedule import migration_notices, migration_schedule
-from planner.documents.chapters.overview import summary_chapter
-from planner.documents.chapters.prerequisites import team_sheets
-from planner.documents.chapters.team_turns import turn_checklist, turn_warning
-from planner.documents.content.blocks import Figure
-from planner.documents.host_turns import host_turns
-from planner.documents.register_sheets import acceptance_tests, editable_registers
-from planner.documents.registers import register_workbook
 from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.change_plan.kept_hosts.periods import joined_periods
 from planner.engine.core.paths import with_value
 from planner.engine.core.project_dates import ProjectDates
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.conversion.procedure import ROLL_BACK
+from planner.engine.documents.build_steps.kept_hosts.esxi import empty_esxi_host
+from planner.engine.documents.build_steps.move import retire_hosts
+from planner.engine.documents.build_steps.step_list import step_data
+from planner.engine.documents.chapters.approval import erasure_warning
+from planner.engine.documents.chapters.cover import cover
+from planner.engine.documents.chapters.migration_schedule import (
+    migration_notices,
+    migration_schedule,
+)
+from planner.engine.documents.chapters.overview import summary_chapter
+from planner.engine.documents.chapters.prerequisites import team_sheets
+from planner.engine.documents.chapters.team_turns import turn_checklist, turn_warning
+from planner.engine.documents.content.blocks import Figure
+from planner.engine.documents.host_turns import host_turns
+from planner.engine.documents.register_sheets import acceptance_tests, editable_registers
+from planner.engine.documents.registers import register_workbook
 from planner.engine.importers.build_workbook.entered_values import read_entered_values
 from planner.engine.importers.build_workbook.upload import read_workbook
 from planner.engine.rules import check

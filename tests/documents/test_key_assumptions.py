@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from planner.documents.prerequisites.assumed import assumed_statements
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.topics import assumed_topics
+from planner.engine.documents.prerequisites.assumed import assumed_statements
 from planner.engine.schema import Certification
 from tests.documents.corpus import plan_named, sheets_of
 from tests.documents.test_opening_chapters import TWO_NODES, text_of

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.content.blocks import Heading, Section, TableCell, Text
-from planner.documents.content.groups import join_groups
-from planner.documents.pdf.long_words import NO_BREAK, with_breaks
 from planner.engine.diagrams.text import SMALL, width_of, wrap_text
+from planner.engine.documents.content.blocks import Heading, Section, TableCell, Text
+from planner.engine.documents.content.groups import join_groups
+from planner.engine.documents.pdf.long_words import NO_BREAK, with_breaks
 from tests.documents.corpus import document_named
 
 HEADINGS = (Heading("Action", 89, "text"), Heading("Done", 11, "text"))

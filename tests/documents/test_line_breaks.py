@@ -6,7 +6,7 @@ import pypdf
 from django.template.loader import render_to_string
 from weasyprint import HTML
 
-from planner.documents.content.blocks import Strong, Text
+from planner.engine.documents.content.blocks import Strong, Text
 
 
 def test_first_word_is_never_alone_before_emphasized_text():

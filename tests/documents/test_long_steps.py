@@ -5,9 +5,9 @@ from dataclasses import replace
 
 from pypdf import PdfReader
 
-from planner.documents.content.blocks import Callout, Section, Text
-from planner.documents.content.steps import Checklist, Commands, StepBlock
-from planner.documents.printing import build_plan_document
+from planner.engine.documents.content.blocks import Callout, Section, Text
+from planner.engine.documents.content.steps import Checklist, Commands, StepBlock
+from planner.engine.documents.printing import build_plan_document
 from tests.documents.conftest import INFO
 from tests.documents.test_folded_tasks import more_memory
 

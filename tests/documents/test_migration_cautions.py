@@ -8,13 +8,13 @@ import openpyxl
 import pytest
 
 import clusterwright
-from planner.documents.build_steps.conversion.tools import transfer
-from planner.documents.chapters.vms import vms as vm_chapter
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.deadlines import missed_deadlines
 from planner.engine.core.formatting import date, hours
 from planner.engine.core.paths import with_value
 from planner.engine.core.working_days import DAY
+from planner.engine.documents.build_steps.conversion.tools import transfer
+from planner.engine.documents.chapters.vms import vms as vm_chapter
 from planner.engine.schema import MaintenanceWindow, OldHost, VmDisk
 from planner.engine.vmware.task_calendar import task_calendar
 from planner.engine.vmware.wave_workbook import wave_workbook

@@ -3,8 +3,8 @@
 import pytest
 
 import clusterwright
-from planner.documents.printing import build_plan_document
-from planner.documents.work import work_stages
+from planner.engine.documents.printing import build_plan_document
+from planner.engine.documents.work import work_stages
 from tests.documents.conftest import INFO
 from tests.documents.corpus import texts_of
 

@@ -9,13 +9,13 @@ import pytest
 from django.core.management import call_command
 
 from planner.cli import main
-from planner.documents.pdf.missing_characters import (
+from planner.engine import plan_json
+from planner.engine.documents.pdf.missing_characters import (
     MissingCharactersWarning,
     collect_missing,
     describe_missing,
 )
-from planner.documents.pdf.typesetter import Typesetter
-from planner.engine import plan_json
+from planner.engine.documents.pdf.typesetter import Typesetter
 from planner.models import Export
 from planner.services import jobs
 from planner.services.documents import exports, production

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.open_questions import open_questions
-from planner.documents.open_questions.array_support import ARRAY_SUPPORT
 from planner.engine.core.assumptions import confirm, is_assumed
 from planner.engine.core.formatting import WRITE_IN
 from planner.engine.core.paths import with_value
 from planner.engine.designer.answering import answers_of, change_answers
+from planner.engine.documents.open_questions import open_questions
+from planner.engine.documents.open_questions.array_support import ARRAY_SUPPORT
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
 from tests.support.printed_jobs import (

@@ -7,8 +7,8 @@ from zipfile import ZipFile
 
 import pytest
 
-from planner.documents.netbox.files import FILES, few_netbox_files, netbox_files, netbox_zip
 from planner.engine import plan_json
+from planner.engine.documents.netbox.files import FILES, few_netbox_files, netbox_files, netbox_zip
 from planner.engine.schema import Cable
 from tests.support.builders import EXAMPLES, example
 

@@ -6,21 +6,21 @@ from itertools import takewhile
 
 import pytest
 
-from planner.documents.chapters.decisions import decisions
-from planner.documents.chapters.failure_summary import failure_table
-from planner.documents.chapters.overview import overview
-from planner.documents.chapters.remediations import remediations
-from planner.documents.chapters.resilience import sized_failures
-from planner.documents.chapters.sizing import sizing
-from planner.documents.chapters.summary import describe_design
-from planner.documents.chapters.summary_failures import failures_by_kind, name_kinds
-from planner.documents.content.blocks import Table
 from planner.engine.analysis.capacity.memory import memory_with_nodes_down
 from planner.engine.analysis.capacity.processors import processors_with_nodes_down
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.analysis.failures import Component, failure_matrix, simulate_failure
 from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.analysis.placement.tolerance import placement_tolerance
+from planner.engine.documents.chapters.decisions import decisions
+from planner.engine.documents.chapters.failure_summary import failure_table
+from planner.engine.documents.chapters.overview import overview
+from planner.engine.documents.chapters.remediations import remediations
+from planner.engine.documents.chapters.resilience import sized_failures
+from planner.engine.documents.chapters.sizing import sizing
+from planner.engine.documents.chapters.summary import describe_design
+from planner.engine.documents.chapters.summary_failures import failures_by_kind, name_kinds
+from planner.engine.documents.content.blocks import Table
 from planner.engine.rules import check
 from planner.engine.schema import Certification, Quorum, Witness
 from tests.documents.conftest import INFO, html_of

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.acceptance.numbered import numbered_tests
-from planner.documents.acceptance.vms import MAINTENANCE
-from planner.documents.chapters.procedures import procedures
-from planner.documents.chapters.settings import settings
-from planner.documents.chapters.sizing import sizing
-from planner.documents.chapters.vms import vms
+from planner.engine.documents.acceptance.numbered import numbered_tests
+from planner.engine.documents.acceptance.vms import MAINTENANCE
+from planner.engine.documents.chapters.procedures import procedures
+from planner.engine.documents.chapters.settings import settings
+from planner.engine.documents.chapters.sizing import sizing
+from planner.engine.documents.chapters.vms import vms
 from planner.engine.schema import Assumption
 from tests.documents.build_steps.plans import by_key, printed
 from tests.documents.corpus import plan_named, texts_of

@@ -8,15 +8,15 @@ import pytest
 from django.utils.html import escape
 from openpyxl import load_workbook
 
-from planner.documents.build_progress import TaskIndex, all_tasks
-from planner.documents.build_steps.command_line import wrapped
-from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.build_steps.step_list import step_data
-from planner.documents.content.steps import Caution, Commands
-from planner.documents.printing import build_plan_document
-from planner.documents.registers import register_workbook
-from planner.documents.word.writer import write_word
-from planner.documents.work import work_stages
+from planner.engine.documents.build_progress import TaskIndex, all_tasks
+from planner.engine.documents.build_steps.command_line import wrapped
+from planner.engine.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.build_steps.step_list import step_data
+from planner.engine.documents.content.steps import Caution, Commands
+from planner.engine.documents.printing import build_plan_document
+from planner.engine.documents.registers import register_workbook
+from planner.engine.documents.word.writer import write_word
+from planner.engine.documents.work import work_stages
 from planner.engine.schema import OwnStep, OwnWork, StepNote
 from tests.documents.change_steps.changes import CHANGES, change
 from tests.documents.conftest import INFO, html_of

@@ -8,8 +8,8 @@ import pypdf
 import pytest
 from django.urls import reverse
 
-from planner.documents.printing import build_plan_document
-from planner.documents.word.writer import write_word
+from planner.engine.documents.printing import build_plan_document
+from planner.engine.documents.word.writer import write_word
 from planner.services.plans.saving import create_plan
 from tests.documents.conftest import INFO
 from tests.documents.proposal.reading import no_pictures

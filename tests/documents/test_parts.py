@@ -10,18 +10,18 @@ import pytest
 
 import clusterwright
 from planner.cli import main
-from planner.documents.chapters.bill_of_materials import materials
-from planner.documents.chapters.summary_failures import failures_by_kind
-from planner.documents.chapters.summary_tables import purchase_table
-from planner.documents.chapters.values import REPEATED_LUNS, values
-from planner.documents.chapters.wiring import cabling
-from planner.documents.content.blocks import Bullets, Panels, Table
-from planner.documents.optional_chapters import PARTS
-from planner.documents.printing import build_plan_document
 from planner.engine import plan_json
 from planner.engine.core.formatting import gib
 from planner.engine.core.paths import map_parts
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.chapters.bill_of_materials import materials
+from planner.engine.documents.chapters.summary_failures import failures_by_kind
+from planner.engine.documents.chapters.summary_tables import purchase_table
+from planner.engine.documents.chapters.values import REPEATED_LUNS, values
+from planner.engine.documents.chapters.wiring import cabling
+from planner.engine.documents.content.blocks import Bullets, Panels, Table
+from planner.engine.documents.optional_chapters import PARTS
+from planner.engine.documents.printing import build_plan_document
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check

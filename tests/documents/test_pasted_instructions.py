@@ -1,8 +1,8 @@
 """Instructions from a runbook lose their own numbers, because the documents number each line."""
 
-from planner.documents.build_steps.own_steps import with_own_steps
-from planner.documents.build_steps.own_task import own_task_step
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.build_steps.own_steps import with_own_steps
+from planner.engine.documents.build_steps.own_task import own_task_step
 from planner.engine.schema import OwnStep, OwnTask, OwnWork
 from tests.change_plan.own_work import improved, with_work
 

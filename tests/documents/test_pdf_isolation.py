@@ -57,7 +57,7 @@ OURS = [ROOT / each for each in ("planner", "templates", "static", "tests", "pyp
 PRESSED = """
 import sys
 from planner import plan_json
-from planner.documents.pdf.process import render
+from planner.engine.documents.pdf.process import render
 from tests.documents.hostile import info
 plan = plan_json.loads(sys.stdin.buffer.read())
 sys.stdout.buffer.write(render(plan, info()))
@@ -281,6 +281,9 @@ def test_pdf_process_reads_and_writes_only_allowed_paths(traced, folder):
             for_writing = re.search(r"O_(WRONLY|RDWR|CREAT)", arguments) or name == "creat"
             (writes if for_writing else reads).add(str(Path(home) / path))
 
-    assert {"/etc/ld.so.cache", str(ROOT / "planner/documents/pdf/process.py")} & reads != set()
+    assert {
+        "/etc/ld.so.cache",
+        str(ROOT / "planner/engine/documents/pdf/process.py"),
+    } & reads != set()
     assert elsewhere(reads - {str(ROOT)}, [*PYTHON, *SYSTEM, *FONTS, *OURS, folder]) == []
     assert elsewhere(writes, [folder, "/dev/null"]) == []

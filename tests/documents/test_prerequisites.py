@@ -4,10 +4,10 @@ from typing import get_args
 
 import pytest
 
-from planner.documents.chapters.prerequisites import firewall_table
-from planner.documents.prerequisites import Owner, prerequisites
-from planner.documents.prerequisites.facilities import rack_rows
 from planner.engine.core.paths import with_value
+from planner.engine.documents.chapters.prerequisites import firewall_table
+from planner.engine.documents.prerequisites import Owner, prerequisites
+from planner.engine.documents.prerequisites.facilities import rack_rows
 from planner.engine.rules.facts import facts
 from planner.engine.schema import (
     Cluster,

@@ -2,14 +2,14 @@
 
 from dataclasses import replace
 
-from planner.documents.build_steps.preparation import rack_and_cables
-from planner.documents.chapters.wiring import wiring
-from planner.documents.content.blocks import Table
-from planner.documents.netbox.mapping import netbox_objects
-from planner.documents.prerequisites.network import network
-from planner.documents.prerequisites.switch_links import links_and_uplinks
 from planner.engine.as_built import compare_with_cluster
 from planner.engine.diagrams.ethernet import ethernet_diagram
+from planner.engine.documents.build_steps.preparation import rack_and_cables
+from planner.engine.documents.chapters.wiring import wiring
+from planner.engine.documents.content.blocks import Table
+from planner.engine.documents.netbox.mapping import netbox_objects
+from planner.engine.documents.prerequisites.network import network
+from planner.engine.documents.prerequisites.switch_links import links_and_uplinks
 from planner.engine.importers.cluster_report import read_cluster_report
 from planner.engine.offers.pieces import pieces
 from planner.engine.schema import NicTeam

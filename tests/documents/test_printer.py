@@ -9,9 +9,9 @@ from dataclasses import replace
 import pikepdf
 import pytest
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.pdf.process import DocumentError, Printer, render
 from planner.engine import plan_json, sandbox
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.pdf.process import DocumentError, Printer, render
 from tests.support.builders import a_node, a_plan, a_vm
 
 INFO = DocumentInfo(made_on="2026-11-20", author="Alice Example", revision=3)

@@ -5,9 +5,9 @@ from itertools import takewhile
 
 import pytest
 
-from planner.documents.build_plan import build_plan
-from planner.documents.content.steps import Caution, StepBlock, prose
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.content.steps import Caution, StepBlock, prose
 from planner.engine.rules import check
 from planner.web.rules.examples import examples
 from tests.documents.conftest import INFO

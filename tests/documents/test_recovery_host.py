@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.work import work_stages
 from planner.engine.analysis.new_replicas import newly_replicated
 from planner.engine.analysis.recovery import recovery_groups, replicated_vms, vms_without_group
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.work import work_stages
 from planner.engine.offers.clusters import plan_of_clusters
 from planner.services.plans.saving import create_plan
 from tests.agreement.extras import Job, design, stored

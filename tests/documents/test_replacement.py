@@ -5,17 +5,17 @@ import re
 import pytest
 
 import clusterwright
-from planner.documents.acceptance.test_cases import choose_failover_tests
-from planner.documents.build_steps.beside_cluster import built_plan
-from planner.documents.change_steps import task_steps
-from planner.documents.content.steps import StepBlock
-from planner.documents.printing import build_plan_document
-from planner.documents.proposal.change_days import suggested_phases
-from planner.documents.shared_hardware import new_ports
 from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
 from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.paths import change_part, with_value
+from planner.engine.documents.acceptance.test_cases import choose_failover_tests
+from planner.engine.documents.build_steps.beside_cluster import built_plan
+from planner.engine.documents.change_steps import task_steps
+from planner.engine.documents.content.steps import StepBlock
+from planner.engine.documents.printing import build_plan_document
+from planner.engine.documents.proposal.change_days import suggested_phases
+from planner.engine.documents.shared_hardware import new_ports
 from tests.documents.build_steps.printed_commands import executed_lines, exists, printed_cmdlets
 from tests.documents.conftest import INFO
 from tests.documents.proposal import test_promises as proposal

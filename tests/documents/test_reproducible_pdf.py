@@ -8,20 +8,20 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.html import document_html, team_style
-from planner.documents.pdf.process import render
-from planner.documents.printing import build_plan_document
 from planner.engine import plan_json
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.html import document_html, team_style
+from planner.engine.documents.pdf.process import render
+from planner.engine.documents.printing import build_plan_document
 from planner.engine.sandbox import ROOT
 from tests.documents.conftest import INFO, ISSUED, example
 
 DRAWN = """
 import hashlib, sys
 from planner import plan_json
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.pdf.typesetter import Typesetter
-from planner.documents.printing import make_build_plan
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.pdf.typesetter import Typesetter
+from planner.engine.documents.printing import make_build_plan
 info = DocumentInfo(made_on="2026-11-20", author="Alice Example", revision=3, rule_pack="pack-1")
 pdf = make_build_plan(Typesetter(), plan_json.loads(sys.stdin.buffer.read()), info)
 print(hashlib.sha256(pdf).hexdigest())

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_plan import annex, build_plan
-from planner.documents.build_steps import steps
-from planner.documents.confirmed_values import KEPT_FIELDS
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.paths import check_pattern
 from planner.engine.core.plan import Plan
+from planner.engine.documents.build_plan import annex, build_plan
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.confirmed_values import KEPT_FIELDS
 from planner.engine.offers.purchases import purchases, with_cables_combined
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check

@@ -5,12 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_plan import annex, build_plan
-from planner.documents.content.blocks import Table
-from planner.documents.open_questions import open_questions
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.change_plan import change_plan
 from planner.engine.core.project_dates import Milestone
+from planner.engine.documents.build_plan import annex, build_plan
+from planner.engine.documents.content.blocks import Table
+from planner.engine.documents.open_questions import open_questions
 from planner.engine.rules import check
 from planner.engine.vmware.task_calendar import task_calendar
 from tests.documents.proposal.test_promises import INFO, text_of

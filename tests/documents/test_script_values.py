@@ -3,16 +3,16 @@
 import re
 from collections.abc import Mapping
 
-from planner.documents.build_steps.data_file import plan_data
-from planner.documents.build_steps.psd1 import Shown
-from planner.documents.chapters.nodes import nodes
-from planner.documents.chapters.settings import settings
-from planner.documents.chapters.storage_layout import storage_layout
-from planner.documents.chapters.vms import vms
-from planner.documents.chapters.wiring import cabling, wiring
-from planner.documents.content.blocks import Table, Text
 from planner.engine.analysis.unnamed_vms import unnamed_vms
 from planner.engine.core.plan import at_least
+from planner.engine.documents.build_steps.data_file import plan_data
+from planner.engine.documents.build_steps.psd1 import Shown
+from planner.engine.documents.chapters.nodes import nodes
+from planner.engine.documents.chapters.settings import settings
+from planner.engine.documents.chapters.storage_layout import storage_layout
+from planner.engine.documents.chapters.vms import vms
+from planner.engine.documents.chapters.wiring import cabling, wiring
+from planner.engine.documents.content.blocks import Table, Text
 from tests.documents.corpus import for_every_plan, plan_named
 
 # Keys that set nothing: they select a branch of a script, or name what it looks for or counts.

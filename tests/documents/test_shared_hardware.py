@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.documents.acceptance.test_cases import choose_failover_tests
-from planner.documents.build_steps.preparation import paper_check, rack_and_cables
-from planner.documents.prerequisites.network import network
-from planner.documents.prerequisites.storage import storage
-from planner.documents.shared_hardware import new_ports
+from planner.engine.documents.acceptance.test_cases import choose_failover_tests
+from planner.engine.documents.build_steps.preparation import paper_check, rack_and_cables
+from planner.engine.documents.prerequisites.network import network
+from planner.engine.documents.prerequisites.storage import storage
+from planner.engine.documents.shared_hardware import new_ports
 
 
 def design(owned, scenario="vmware_migration", storage_type="iscsi"):

@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.acceptance.numbered import numbered_tests
-from planner.documents.build_steps.cluster import create
-from planner.documents.chapters.acceptance import untested_failures
-from planner.documents.content.blocks import Figure
-from planner.documents.proposal.english.failure_table import resilience
-from planner.documents.proposal.facts import Facts
 from planner.engine.analysis.preferred_site import preferred_site
+from planner.engine.documents.acceptance.numbered import numbered_tests
+from planner.engine.documents.build_steps.cluster import create
+from planner.engine.documents.chapters.acceptance import untested_failures
+from planner.engine.documents.content.blocks import Figure
+from planner.engine.documents.proposal.english.failure_table import resilience
+from planner.engine.documents.proposal.facts import Facts
 from planner.engine.rules import check
 from tests.designs import DESIGNS
 from tests.support.builders import example, storage

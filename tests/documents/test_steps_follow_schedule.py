@@ -9,14 +9,14 @@ import pytest
 
 import clusterwright
 from planner.cli import main
-from planner.documents.acceptance.rounds import acceptance_rounds
-from planner.documents.build_plan import DocumentInfo, build_plan
-from planner.documents.change_chapters.folding.procedures import fold_tasks
-from planner.documents.content.blocks import Table
-from planner.documents.html import document_html
-from planner.documents.prerequisites import prerequisites
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
+from planner.engine.documents.acceptance.rounds import acceptance_rounds
+from planner.engine.documents.build_plan import DocumentInfo, build_plan
+from planner.engine.documents.change_chapters.folding.procedures import fold_tasks
+from planner.engine.documents.content.blocks import Table
+from planner.engine.documents.html import document_html
+from planner.engine.documents.prerequisites import prerequisites
 from planner.engine.rules import check
 from planner.engine.vmware.task_calendar import task_calendar
 from tests.change_plan.migrations import migration, vm, with_work

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.deal.uncounted import may_also_need
 from planner.engine.analysis.network_atc import with_network_atc
+from planner.engine.documents.deal.uncounted import may_also_need
 from tests.documents.build_steps.plans import by_key, of_version
 from tests.documents.corpus import document_named, plan_named, texts_of
 from tests.support.edits import edited

@@ -5,19 +5,19 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_plan import build_plan
-from planner.documents.chapters.assumptions import assumed_values
-from planner.documents.chapters.decisions import decisions
-from planner.documents.chapters.failure_summary import failure_table
-from planner.documents.chapters.remediations import remediations
-from planner.documents.chapters.sizing import sizing
-from planner.documents.chapters.storage_sizing import storage_sizing
-from planner.documents.content.blocks import DASH, Table
-from planner.documents.html import document_html
 from planner.engine.analysis.capacity.memory import memory_with_nodes_down
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.core.paths import map_parts
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.chapters.assumptions import assumed_values
+from planner.engine.documents.chapters.decisions import decisions
+from planner.engine.documents.chapters.failure_summary import failure_table
+from planner.engine.documents.chapters.remediations import remediations
+from planner.engine.documents.chapters.sizing import sizing
+from planner.engine.documents.chapters.storage_sizing import storage_sizing
+from planner.engine.documents.content.blocks import DASH, Table
+from planner.engine.documents.html import document_html
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.engine.rules.stages import stage_of

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.chapters.decisions import decisions
-from planner.documents.chapters.failure_summary import failure_table
-from planner.documents.chapters.recovery import recovery_table
-from planner.documents.chapters.resilience import describe_growth
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.analysis.failures.prerequisites import failure_prerequisites
+from planner.engine.documents.chapters.decisions import decisions
+from planner.engine.documents.chapters.failure_summary import failure_table
+from planner.engine.documents.chapters.recovery import recovery_table
+from planner.engine.documents.chapters.resilience import describe_growth
 from planner.engine.schema import CapacityPolicy, Directory, Quorum, RecoveryGroup, Witness
 from tests.documents.corpus import NAMES, plan_named
 from tests.documents.test_opening_chapters import TWO_NODES, summary_of, text_of

@@ -9,15 +9,15 @@ import pypdf
 import pytest
 from lxml import html
 
-from planner.documents.chapters.overview import advise
-from planner.documents.chapters.summary_tables import purchase_table
-from planner.documents.content.blocks import TEXT_WIDTH_MM, Callout, Figure, Panels, Table
-from planner.documents.content.drawn import fitted_drawings
-from planner.documents.html import document_html
-from planner.documents.printing import build_plan_document
-from planner.documents.word.writer import write_word
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.diagrams.cluster.labels import SPEC
+from planner.engine.documents.chapters.overview import advise
+from planner.engine.documents.chapters.summary_tables import purchase_table
+from planner.engine.documents.content.blocks import TEXT_WIDTH_MM, Callout, Figure, Panels, Table
+from planner.engine.documents.content.drawn import fitted_drawings
+from planner.engine.documents.html import document_html
+from planner.engine.documents.printing import build_plan_document
+from planner.engine.documents.word.writer import write_word
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
 from tests.documents.proposal.reading import no_pictures

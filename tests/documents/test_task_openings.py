@@ -2,11 +2,11 @@
 
 import pytest
 
-from planner.documents.change_chapters.folding.turns import Turn
-from planner.documents.change_chapters.task_openings import opening
-from planner.documents.content.blocks import Panels
 from planner.engine.change_plan import change_plan
 from planner.engine.designer.planned_changes import replace_servers
+from planner.engine.documents.change_chapters.folding.turns import Turn
+from planner.engine.documents.change_chapters.task_openings import opening
+from planner.engine.documents.content.blocks import Panels
 from planner.engine.schema import TaskEdit
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_tasks import sound

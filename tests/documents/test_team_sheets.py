@@ -4,14 +4,14 @@ import pypdfium2
 import pytest
 
 import clusterwright
-from planner.documents.change_chapters.team_sheets import team_sheets as change_sheets
-from planner.documents.chapters.prerequisites import team_sheets
-from planner.documents.content.blocks import Panels, Table
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.open_questions.placeholders import ADDRESSES
 from planner.engine.core.assumptions import confirm
 from planner.engine.core.paths import path
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.change_chapters.team_sheets import team_sheets as change_sheets
+from planner.engine.documents.chapters.prerequisites import team_sheets
+from planner.engine.documents.content.blocks import Panels, Table
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.open_questions.placeholders import ADDRESSES
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.materials import OWNED
 from tests.documents.proposal.test_promises import INFO

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_plan import build_plan
-from planner.documents.content.document_info import DocumentInfo
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import default_answers
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.rules import check
 from tests.documents.corpus import texts_of
 

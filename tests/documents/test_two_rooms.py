@@ -1,10 +1,10 @@
 """Tests for what the documents say about a cluster in two rooms."""
 
-from planner.documents.chapters.room_failures import room_outcomes
-from planner.documents.prerequisites.switch_links import links_and_uplinks
-from planner.documents.proposal.english.site_conditions import site_proviso
 from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.chapters.room_failures import room_outcomes
+from planner.engine.documents.prerequisites.switch_links import links_and_uplinks
+from planner.engine.documents.proposal.english.site_conditions import site_proviso
 from planner.engine.offers.bill_of_materials import bill_of_materials
 
 

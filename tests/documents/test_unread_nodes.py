@@ -5,15 +5,15 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_plan import build_plan
-from planner.documents.chapters.as_built import unread_warning
-from planner.documents.chapters.nodes import nodes
-from planner.documents.chapters.remediations import remediations
-from planner.documents.chapters.sizing import sizing
 from planner.engine.analysis.capacity.memory import node_memory
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.core.formatting import number
 from planner.engine.diagrams.cluster import draw_cluster, standalone_svg
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.chapters.as_built import unread_warning
+from planner.engine.documents.chapters.nodes import nodes
+from planner.engine.documents.chapters.remediations import remediations
+from planner.engine.documents.chapters.sizing import sizing
 from planner.engine.importers.cluster_report import new_plan, read_cluster_report
 from planner.engine.rules import check
 from tests.documents.conftest import INFO

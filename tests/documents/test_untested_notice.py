@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.chapters.build_steps import stages
-from planner.documents.content.blocks import Callout
+from planner.engine.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.chapters.build_steps import stages
+from planner.engine.documents.content.blocks import Callout
 from planner.engine.rules import check
 from tests.documents.conftest import INFO
 from tests.documents.corpus import document_named, plan_named, texts_of

@@ -6,12 +6,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps.model import once
-from planner.documents.change_chapters.folding.procedures import fold, fold_tasks
-from planner.documents.change_chapters.folding.turns import Turn
-from planner.documents.change_chapters.folding.values_file import LOAD
-from planner.documents.change_steps.blank_scopes import BlankScopes
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.build_steps.model import once
+from planner.engine.documents.change_chapters.folding.procedures import fold, fold_tasks
+from planner.engine.documents.change_chapters.folding.turns import Turn
+from planner.engine.documents.change_chapters.folding.values_file import LOAD
+from planner.engine.documents.change_steps.blank_scopes import BlankScopes
 from tests.build.simulated_cluster import PWSH
 from tests.documents.test_folded_tasks import blocks_of, more_memory, planned
 

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps.recovery import other_site
-from planner.documents.chapters.failure_summary import failure_table
-from planner.documents.chapters.recovery import recovery_table
-from planner.documents.chapters.resilience import node_failure_sentence
 from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.documents.build_steps.recovery import other_site
+from planner.engine.documents.chapters.failure_summary import failure_table
+from planner.engine.documents.chapters.recovery import recovery_table
+from planner.engine.documents.chapters.resilience import node_failure_sentence
 from planner.engine.schema import RecoveryGroup, Vm, VmDisk
 from tests.documents.corpus import plan_named
 

@@ -1,14 +1,14 @@
 """Tests that the instructions for extending a volume cannot be mistaken for shrinking it."""
 
-from planner.documents.change_chapters.team_sheets import team_sheets
-from planner.documents.change_steps import task_steps
-from planner.documents.change_steps.volumes import NEVER_SHRINK
-from planner.documents.content.blocks import Text
-from planner.documents.content.steps import Checklist
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.formatting import gib
 from planner.engine.core.paths import change_part
+from planner.engine.documents.change_chapters.team_sheets import team_sheets
+from planner.engine.documents.change_steps import task_steps
+from planner.engine.documents.change_steps.volumes import NEVER_SHRINK
+from planner.engine.documents.content.blocks import Text
+from planner.engine.documents.content.steps import Checklist
 from tests.documents.conftest import INFO
 from tests.support.running import running_cluster
 

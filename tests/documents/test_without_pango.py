@@ -19,7 +19,7 @@ def without_pango(load, position):
 
 ctypes.CDLL.__init__ = without_pango(ctypes.CDLL.__init__, 1)
 cffi.FFI.dlopen = without_pango(cffi.FFI.dlopen, 1)
-runpy.run_module("planner.documents.pdf.child", run_name="__main__")
+runpy.run_module("planner.engine.documents.pdf.child", run_name="__main__")
 """
 
 

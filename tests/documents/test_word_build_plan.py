@@ -4,10 +4,10 @@ import io
 
 import docx
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.content.steps import StepBlock
-from planner.documents.printing import build_plan_document
-from planner.documents.word.writer import write_word
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.content.steps import StepBlock
+from planner.engine.documents.printing import build_plan_document
+from planner.engine.documents.word.writer import write_word
 from tests.designs.windows_2019 import set_with_iscsi
 from tests.project.test_text_stays_text import no_pictures
 

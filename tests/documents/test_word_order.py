@@ -11,8 +11,8 @@ from dataclasses import replace
 import pytest
 from lxml import etree
 
-from planner.documents.content.document import Cover
-from planner.documents.word.writer import write_word
+from planner.engine.documents.content.document import Cover
+from planner.engine.documents.word.writer import write_word
 from tests.documents.proposal.reading import no_pictures
 from tests.documents.test_content import a_document
 

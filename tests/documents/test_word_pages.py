@@ -11,13 +11,13 @@ from docx.opc.constants import RELATIONSHIP_TYPE
 from docx.oxml.ns import qn
 from docx.shared import Mm
 
-from planner.documents.content import blocks
-from planner.documents.content.blocks import Column, Heading, Section, Table, TableCell
-from planner.documents.content.document import Cover
-from planner.documents.content.steps import Checkbox, Commands, StepBlock
-from planner.documents.word.markup import BOX, TICKED
-from planner.documents.word.styles import STYLES
-from planner.documents.word.writer import write_word
+from planner.engine.documents.content import blocks
+from planner.engine.documents.content.blocks import Column, Heading, Section, Table, TableCell
+from planner.engine.documents.content.document import Cover
+from planner.engine.documents.content.steps import Checkbox, Commands, StepBlock
+from planner.engine.documents.word.markup import BOX, TICKED
+from planner.engine.documents.word.styles import STYLES
+from planner.engine.documents.word.writer import write_word
 from tests.documents.proposal.reading import no_pictures
 from tests.documents.test_content import a_document
 

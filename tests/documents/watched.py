@@ -39,9 +39,9 @@ def _said(argument):
 def main():
     """Read a plan from standard input and write its build plan PDF to standard output."""
     watch(sys.argv[1])
-    from planner.documents.pdf.typesetter import Typesetter
-    from planner.documents.printing import make_build_plan
     from planner.engine import plan_json
+    from planner.engine.documents.pdf.typesetter import Typesetter
+    from planner.engine.documents.printing import make_build_plan
     from tests.documents.hostile import info
 
     out = os.dup(1)

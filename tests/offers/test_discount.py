@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.html import document_html
-from planner.documents.proposal.preparation import document, prepare, price_workbook
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.html import document_html
+from planner.engine.documents.proposal.preparation import document, prepare, price_workbook
 from planner.engine.offers import offer_json
 from planner.engine.offers.move_costs import move_costs
 from planner.engine.offers.prices import annual_total, discount, discounted_sums, total, vat

@@ -8,8 +8,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.hardware_prices import as_planned, plan_prices, with_pieces
-from planner.documents.proposal.languages import LANGUAGES
+from planner.engine.documents.proposal.hardware_prices import as_planned, plan_prices, with_pieces
+from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.offers import offer_json
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Offer, Price

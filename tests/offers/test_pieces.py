@@ -2,7 +2,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.english.pieces import price_name
+from planner.engine.documents.proposal.english.pieces import price_name
 from planner.engine.offers.open_prices import changed_quantities
 from planner.engine.offers.pieces import count_of, piece_count_name, pieces
 from planner.engine.offers.schema import Offer, Price

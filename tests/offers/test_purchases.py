@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.deal.uncounted import may_also_need
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.ownership import as_today
@@ -13,6 +12,7 @@ from planner.engine.core.purchase_marking import with_upgrades_marked
 from planner.engine.designer.answering import answers_of
 from planner.engine.designer.questions.cards import Card
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.deal.uncounted import may_also_need
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import owned_pieces, pieces
 from planner.engine.offers.purchases import added_purchases, purchases

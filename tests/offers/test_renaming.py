@@ -5,10 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.english.pieces import name_for_client, price_name
-from planner.documents.proposal.english.scope import client_hardware
-from planner.documents.proposal.english.standard_texts import TEXTS
-from planner.documents.proposal.hardware_prices import as_planned, with_pieces
+from planner.engine.documents.proposal.english.pieces import name_for_client, price_name
+from planner.engine.documents.proposal.english.scope import client_hardware
+from planner.engine.documents.proposal.english.standard_texts import TEXTS
+from planner.engine.documents.proposal.hardware_prices import as_planned, with_pieces
 from planner.engine.offers.offer_json import dumps, loads
 from planner.engine.offers.prices import total
 from planner.engine.offers.schedule import calendar

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.chapters.licenses import by_failures
-from planner.documents.proposal.english.prices import prices
 from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.chapters.licenses import by_failures
+from planner.engine.documents.proposal.english.prices import prices
 from planner.engine.offers.licenses import license_pieces
 from tests.documents.proposal.test_commercial_terms import prepared
 from tests.documents.proposal.test_promises import text_of

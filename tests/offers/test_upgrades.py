@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.preparation import prepare
 from planner.engine.core.guessed_hardware import guessed_hardware
 from planner.engine.core.paths import map_parts, with_value
 from planner.engine.core.purchase_marking import with_upgrades_marked
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.questions.cards import Card
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.materials import OWNED
 from planner.engine.offers.pieces import owned_pieces, pieces

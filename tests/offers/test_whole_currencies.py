@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.excel import workbook
-from planner.documents.proposal.english.prices import price_sheet
-from planner.documents.proposal.preparation import prepare
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.excel import workbook
+from planner.engine.documents.proposal.english.prices import price_sheet
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers import offer_json
 from planner.engine.offers.labor import billed_by
 from planner.engine.offers.payments import amounts

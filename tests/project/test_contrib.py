@@ -6,7 +6,7 @@ import subprocess
 import pytest
 from django.urls import reverse
 
-from planner.documents.pdf.process import LIMITS
+from planner.engine.documents.pdf.process import LIMITS
 from planner.paths import ROOT
 
 CONTRIB = ROOT / "contrib"

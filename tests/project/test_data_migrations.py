@@ -6,7 +6,7 @@ import pytest
 from django.apps import apps
 from django.db import connection
 
-from planner.documents.build_progress import ONCE, Task
+from planner.engine.documents.build_progress import ONCE, Task
 from planner.engine.schema import Certification
 from planner.models import (
     Hba,

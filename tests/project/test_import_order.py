@@ -10,7 +10,7 @@ import pytest
     "module", ["acceptance.test_cases", "change_steps", "build_steps.kept_hosts.stages"]
 )
 def test_module_can_be_imported_first(module):
-    command = [sys.executable, "-c", f"import planner.documents.{module}"]
+    command = [sys.executable, "-c", f"import planner.engine.documents.{module}"]
 
     result = subprocess.run(command, capture_output=True, text=True)
 

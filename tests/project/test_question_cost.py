@@ -4,9 +4,9 @@ from unittest.mock import Mock
 
 from django.urls import reverse
 
-from planner.documents import open_questions
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import default_answers
+from planner.engine.documents import open_questions
 from planner.services.plans.today import create_project
 from tests.support.pages import form_data, tab_url
 

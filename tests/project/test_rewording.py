@@ -6,13 +6,13 @@ from dataclasses import replace
 import pytest
 
 from planner.cli import column_option
-from planner.documents.chapters.configuration import names_text
 from planner.engine.as_built import deviations, sentences
 from planner.engine.comparison.change_lines import item_name
 from planner.engine.comparison.changes import changes
 from planner.engine.core import labels
 from planner.engine.core.field_paths import leaves
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.chapters.configuration import names_text
 from planner.engine.importers.vms import list_layout
 from planner.engine.importers.vms.column_meanings import MEANINGS
 from planner.engine.importers.vms.files import read_inventory

@@ -204,4 +204,4 @@ def test_supervisor_starts_without_loading_rules_or_proposals():
     loaded = set(subprocess.check_output([sys.executable, "-c", code], text=True).split())
 
     assert "planner.models" in loaded
-    assert loaded.isdisjoint({"planner.engine.rules", "planner.documents.proposal"})
+    assert loaded.isdisjoint({"planner.engine.rules", "planner.engine.documents.proposal"})

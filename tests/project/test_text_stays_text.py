@@ -24,19 +24,19 @@ from django.http import HttpResponse
 from hypothesis import HealthCheck, example, given, settings, strategies as st
 from tree_sitter import Language, Parser
 
-from planner.documents.build_steps.psd1 import Shown, is_unprintable, write
-from planner.documents.content.blocks import Bullets, Section
-from planner.documents.content.document import clean_texts
-from planner.documents.html import document_html
-from planner.documents.netbox.files import netbox_zip
-from planner.documents.pdf.typesetter import Typesetter
-from planner.documents.proposal.canvas import Canvas
-from planner.documents.word.writer import write_word
 from planner.engine import plan_json
 from planner.engine.change_plan import ChangePlan, Task
 from planner.engine.change_plan.work import Prepare
 from planner.engine.diagrams.svg import render_diagram
 from planner.engine.diagrams.text import clean_text
+from planner.engine.documents.build_steps.psd1 import Shown, is_unprintable, write
+from planner.engine.documents.content.blocks import Bullets, Section
+from planner.engine.documents.content.document import clean_texts
+from planner.engine.documents.html import document_html
+from planner.engine.documents.netbox.files import netbox_zip
+from planner.engine.documents.pdf.typesetter import Typesetter
+from planner.engine.documents.proposal.canvas import Canvas
+from planner.engine.documents.word.writer import write_word
 from planner.engine.importers.table_export import ExportTable, write_table
 from planner.engine.importers.text_tables import unescape_formula
 from planner.engine.schema import Client

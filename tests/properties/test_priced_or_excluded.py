@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.deal.price_lines import suggested_lines, with_planned_purchases
-from planner.documents.proposal.preparation import prepare, unpriced_purchase_remarks
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import map_parts, replace_at
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.deal.price_lines import suggested_lines, with_planned_purchases
+from planner.engine.documents.proposal.preparation import prepare, unpriced_purchase_remarks
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.materials import OWNED
 from planner.engine.offers.schema import Price

@@ -6,12 +6,6 @@ A proposal simulates one of each group of identical components. These tests fail
 from dataclasses import replace
 from itertools import permutations
 
-from planner.documents.chapters.resilience import worst_impact
-from planner.documents.chapters.summary_failures import worst_failures
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.english.headroom import capacity
-from planner.documents.proposal.failures import SUBJECTS, outcome_of
-from planner.documents.proposal.preparation import prepare
 from planner.engine.analysis.capacity.owned_licenses import is_licensed_for
 from planner.engine.analysis.failures import Component, failure_matrix, simulate_failure
 from planner.engine.analysis.failures.components import components_of
@@ -22,6 +16,12 @@ from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.guessed_hardware import assumes_client_feeds
 from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.chapters.resilience import worst_impact
+from planner.engine.documents.chapters.summary_failures import worst_failures
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.proposal.english.headroom import capacity
+from planner.engine.documents.proposal.failures import SUBJECTS, outcome_of
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.stored_texts import clause_of
 from planner.engine.schema import Requirement

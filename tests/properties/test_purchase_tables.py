@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.chapters.bill_of_materials import WITHOUT_ADVICE
-from planner.documents.chapters.overview import advise, compared_advice
-from planner.documents.content.blocks import Table, Text
-from planner.documents.printing import build_plan_document
-from planner.documents.register_sheets import materials
 from planner.engine import plan_json
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.chapters.bill_of_materials import WITHOUT_ADVICE
+from planner.engine.documents.chapters.overview import advise, compared_advice
+from planner.engine.documents.content.blocks import Table, Text
+from planner.engine.documents.printing import build_plan_document
+from planner.engine.documents.register_sheets import materials
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.purchases import purchases, with_cables_combined
 from tests.documents.conftest import INFO

@@ -14,12 +14,12 @@ from random import Random
 import pytest
 from django.test import Client
 
-from planner.documents.chapters.summary_tables import purchase_table
-from planner.documents.proposal.preparation import prepare
 from planner.engine import plan_json
 from planner.engine.core.baseline import start_change, without_baseline
 from planner.engine.core.paths import map_parts
 from planner.engine.core.purchase_marking import with_upgrades_marked
+from planner.engine.documents.chapters.summary_tables import purchase_table
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.licenses import split_packs
 from planner.engine.offers.pieces import owned_pieces, priced_quantities

@@ -6,14 +6,14 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.documents.build_plan import build_plan
-from planner.documents.chapters.overview import overview
-from planner.documents.html import document_html
-from planner.documents.open_questions import open_questions
-from planner.documents.proposal.preparation import document, prepare
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.placement.unplaced_vms import certainly_lacks_room
 from planner.engine.change_plan.guesses.headroom import headroom_statements
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.chapters.overview import overview
+from planner.engine.documents.html import document_html
+from planner.engine.documents.open_questions import open_questions
+from planner.engine.documents.proposal.preparation import document, prepare
 from planner.engine.offers.clauses import Clause
 from planner.engine.rules import check
 from planner.engine.rules.team_policy import TeamPolicy

@@ -3,9 +3,9 @@
 import pytest
 
 from clusterwright import quick_start
-from planner.documents.chapters.room_failures import room_conditions, room_outcomes
-from planner.documents.proposal.english.risks import CONSEQUENCE_OF, risks
 from planner.engine.core.paths import with_value
+from planner.engine.documents.chapters.room_failures import room_conditions, room_outcomes
+from planner.engine.documents.proposal.english.risks import CONSEQUENCE_OF, risks
 from planner.engine.recommendation import recommend
 from planner.engine.rules import Level, check
 from tests.documents.proposal.test_commercial_terms import prepared

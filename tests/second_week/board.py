@@ -8,7 +8,7 @@ import re
 from collections import defaultdict
 from typing import NamedTuple
 
-from planner.documents.build_progress import element_id
+from planner.engine.documents.build_progress import element_id
 from tests.web.wizard.pages import text_of
 
 

@@ -1,7 +1,7 @@
 """The marks of the stages agree on every page, and each tick is earned by the week's own record."""
 
-from planner.documents.build_progress import acceptance_progress
-from planner.documents.open_questions import due_questions
+from planner.engine.documents.build_progress import acceptance_progress
+from planner.engine.documents.open_questions import due_questions
 from planner.engine.rules import Level
 from tests.second_week.stage_actions import OPEN_BOXES, lasting_key
 from tests.support.projects import reloaded

@@ -8,7 +8,7 @@ from decimal import Decimal
 
 from django.utils import timezone
 
-from planner.documents.proposal import change_days
+from planner.engine.documents.proposal import change_days
 from planner.models import Export, OfferDocument, Release
 from planner.services import worker
 from planner.services.offers.documents import RELEASE

@@ -6,8 +6,8 @@ import pytest
 from django.utils import timezone
 
 from clusterwright import quick_start
-from planner.documents.build_progress import build_state, step_progress
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.build_progress import build_state, step_progress
 from planner.models import StepRecord
 from planner.services.build_records import attempts, mark_tasks_complete
 from planner.services.done_tasks import done_tasks

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.chapters.cover import cover, facts
-from planner.documents.content.document_info import DocumentInfo
+from planner.engine.documents.chapters.cover import cover, facts
+from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.rules import check
 from planner.engine.schema import Client
 from planner.services.documents.metadata import document_info, main_author

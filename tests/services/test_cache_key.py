@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from planner.documents.html import STEPS_STYLE, STYLE
+from planner.engine.documents.html import STEPS_STYLE, STYLE
 from planner.engine.rules.pack import PACK_FOLDERS
 from planner.paths import source_files
 from planner.services.documents import cache_key
@@ -19,7 +19,7 @@ from planner.services.documents.cache_key import (
 
 LOADED = """
 import sys
-import planner.documents.pdf.child
+import planner.engine.documents.pdf.child
 files = (getattr(each, "__file__", None) for each in list(sys.modules.values()))
 print(*(file for file in files if file), sep="\\n")
 """

@@ -6,8 +6,8 @@ from io import BytesIO
 import pytest
 from pypdf import PdfReader
 
-from planner.documents.client_answer import ClientAnswer
-from planner.documents.pdf.process import Printer
+from planner.engine.documents.client_answer import ClientAnswer
+from planner.engine.documents.pdf.process import Printer
 from planner.services import sharing
 from planner.services.client_replies import NewReply, save_reply
 from planner.services.documents.client_answers import print_next_answer, with_answer

@@ -6,9 +6,9 @@ from dataclasses import replace
 import pytest
 import time_machine
 
-from planner.documents.build_progress import step_progress
-from planner.documents.content.document_info import DocumentInfo
 from planner.engine.change_plan import dated_tasks
+from planner.engine.documents.build_progress import step_progress
+from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.offers.schema import Offer
 from planner.engine.schema import ClosedDates
 from planner.services.build_records import mark_tasks_complete

@@ -6,11 +6,11 @@ from functools import partial
 
 import pytest
 
-from planner.documents.build_progress import all_tasks
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.new_cluster.fixed_waves import wave_contents
 from planner.engine.change_plan.new_cluster.wave_editing import with_earliest_date
 from planner.engine.core.paths import with_value
+from planner.engine.documents.build_progress import all_tasks
 from planner.engine.schema import MaintenanceWindow, OwnWork, StepNote
 from planner.services.build_records import mark_tasks_complete
 from planner.services.plans.saving import create_plan

@@ -7,11 +7,11 @@ import pytest
 from django.utils import timezone
 
 from clusterwright import quick_start
-from planner.documents.build_steps import steps
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.new_cluster.fixed_waves import planned_waves, wave_contents
 from planner.engine.core.paths import with_value
 from planner.engine.designer.questions.identity import with_renamed_nodes
+from planner.engine.documents.build_steps import steps
 from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.schema import FixedWave, MigrationChoices, OwnWork, StepNote
 from planner.models import StepRecord

@@ -3,11 +3,11 @@
 from dataclasses import replace
 from unittest.mock import patch
 
-from planner.documents.build_steps.guesses import Guess
-from planner.documents.build_steps.psd1 import write
-from planner.documents.change_steps import task_steps, way_back_steps
 from planner.engine.change_plan import change_plan
 from planner.engine.core.caching import copy_cached
+from planner.engine.documents.build_steps.guesses import Guess
+from planner.engine.documents.build_steps.psd1 import write
+from planner.engine.documents.change_steps import task_steps, way_back_steps
 
 
 def blank_values(plan, task):

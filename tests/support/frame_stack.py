@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from planner.documents.pdf.frame_stack import call_with_reserved_stack
+from planner.engine.documents.pdf.frame_stack import call_with_reserved_stack
 
 
 @pytest.hookimpl(tryfirst=True)

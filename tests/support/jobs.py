@@ -5,8 +5,8 @@ from functools import cache
 from django.test import Client
 from django.urls import reverse
 
-from planner.documents.build_progress import step_progress
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_progress import step_progress
 from planner.models import Guest, Membership, User
 from planner.services import sharing
 from planner.services.build_records import mark_tasks_complete

@@ -6,7 +6,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import count
 from urllib.parse import parse_qsl, urlsplit
 
-from planner.documents.netbox.removal import COMPONENTS
+from planner.engine.documents.netbox.removal import COMPONENTS
 
 TOKEN = "nbt_key.secret"
 NOW, LATER = "2026-08-01T10:00:00Z", "2026-08-02T10:00:00Z"

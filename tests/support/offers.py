@@ -6,8 +6,8 @@ from dataclasses import replace
 
 from hypothesis import strategies as st
 
-from planner.documents.proposal.languages import LANGUAGES
-from planner.documents.proposal.proposal import complete_offer
+from planner.engine.documents.proposal.languages import LANGUAGES
+from planner.engine.documents.proposal.proposal import complete_offer
 from planner.engine.offers import schema
 from planner.engine.offers.placeholders import placeholders_in
 from planner.engine.offers.schema import Offer

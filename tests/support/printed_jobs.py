@@ -2,13 +2,13 @@
 
 from functools import cache
 
-from planner.documents.build_steps import steps
-from planner.documents.change_steps import task_steps
-from planner.documents.content.steps import plain_lines
-from planner.documents.prerequisites import prerequisites
 from planner.engine.change_plan import change_plan
 from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.change_steps import task_steps
+from planner.engine.documents.content.steps import plain_lines
+from planner.engine.documents.prerequisites import prerequisites
 from tests.support.running import running_cluster
 
 VMS = "Web: 7 x 2/8/120; DB: 2 x 4/24/300"

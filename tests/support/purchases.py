@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.deal import deal
-from planner.documents.deal.sold_goods import sold_goods
 from planner.engine.core.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.deal import deal
+from planner.engine.documents.deal.sold_goods import sold_goods
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.materials import OWNED
 from planner.engine.offers.pieces import priced_quantities

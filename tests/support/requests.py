@@ -4,11 +4,11 @@ import json
 from dataclasses import replace
 from functools import cache
 
-from planner.documents.build_plan import build_plan
-from planner.documents.deal.price_lines import suggested_lines
-from planner.documents.proposal.preparation import prepare
 from planner.engine import plan_json
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.deal.price_lines import suggested_lines
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.schema import Price
 from planner.engine.rules import check
 from planner.engine.schema import RecoveryGroup

@@ -5,8 +5,8 @@ from itertools import count
 
 from django.urls import reverse
 
-from planner.documents.build_progress import acceptance_progress
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_progress import acceptance_progress
 from planner.engine.rules import check
 from planner.engine.validation.forecast import ExpectedOutcome, forecast
 from planner.engine.validation.report import (

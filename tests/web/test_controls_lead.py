@@ -6,10 +6,10 @@ import zipfile
 import pytest
 from django.urls import reverse
 
-from planner.documents.build_progress import step_progress
-from planner.documents.build_zip import pack
-from planner.documents.content.document_info import DocumentInfo
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_progress import step_progress
+from planner.engine.documents.build_zip import pack
+from planner.engine.documents.content.document_info import DocumentInfo
 from planner.services.plans.saving import create_plan
 from tests.support.jobs import complete_steps, editing_guest, job_at, open_page
 from tests.support.orders import Order

@@ -6,11 +6,11 @@ import pytest
 from django.urls import reverse
 from django.utils.html import strip_tags
 
-from planner.documents.chapters.growth import years
-from planner.documents.proposal.english.pieces import price_name
-from planner.documents.proposal.english.stored_prices import is_name_of
 from planner.engine.core.formatting import storage_size
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.chapters.growth import years
+from planner.engine.documents.proposal.english.pieces import price_name
+from planner.engine.documents.proposal.english.stored_prices import is_name_of
 from planner.engine.offers.schema import Piece
 from planner.engine.rules import check
 from planner.engine.sizing.restarts import restarts

@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_progress import step_progress
-from planner.documents.build_steps.handover import rolling_restart
 from planner.engine.change_plan import change_plan
 from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_progress import step_progress
+from planner.engine.documents.build_steps.handover import rolling_restart
 from planner.engine.offers.schedule import calendar
 from planner.services.offers.drafts import draft
 from planner.services.offers.finished_tasks import finished_tasks

@@ -7,16 +7,16 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.build_steps import numbered
-from planner.documents.build_steps.vm_data import vm_groups
-from planner.documents.proposal.english.words import money
-from planner.documents.proposal.failures import maintenance_outcomes
-from planner.documents.proposal.preparation import prepare
 from planner.engine.analysis.placement import failure_scenarios
 from planner.engine.analysis.placement.after_failure import place_after_failure
 from planner.engine.change_plan.new_cluster.waves import migration_waves
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_steps import numbered
+from planner.engine.documents.build_steps.vm_data import vm_groups
+from planner.engine.documents.proposal.english.words import money
+from planner.engine.documents.proposal.failures import maintenance_outcomes
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.offer_json import InvalidOfferError
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Price

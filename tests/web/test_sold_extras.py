@@ -6,10 +6,10 @@ from dataclasses import replace
 import pytest
 from django.db.models import QuerySet
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.work import work_stages
 from planner.engine.change_plan import dated_tasks
 from planner.engine.core.formatting import TIMES, date
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.work import work_stages
 from planner.engine.offers.materials import OWNED
 from planner.engine.offers.sold_materials import NOT_ORDERED, NOT_SOLD
 from planner.models import Release

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_plan import build_plan
 from planner.engine.analysis.backup_storage import backup_tb
+from planner.engine.documents.build_plan import build_plan
 from planner.engine.offers.margin import cost_key
 from planner.engine.rules import check
 from planner.models import Export, Release

@@ -3,12 +3,12 @@
 import hashlib
 from collections.abc import Sequence
 
-from planner.documents.proposal.dated_work import OptionWork
-from planner.documents.proposal.proposal import Proposal
-from planner.documents.proposal.wave_summary import planned_waves_of
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.core.formatting import hours
 from planner.engine.core.plan import Plan
+from planner.engine.documents.proposal.dated_work import OptionWork
+from planner.engine.documents.proposal.proposal import Proposal
+from planner.engine.documents.proposal.wave_summary import planned_waves_of
 from planner.engine.vm_moves.choices import chosen_method
 from planner.engine.vm_moves.methods import METHODS
 from planner.models import Plan as PlanRow

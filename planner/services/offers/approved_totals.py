@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from planner.documents.proposal.english.words import money
+from planner.engine.documents.proposal.english.words import money
 from planner.engine.offers.prices import Totals
 from planner.models import OfferRevision, Review
 from planner.services.approval import approvals

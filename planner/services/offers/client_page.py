@@ -6,7 +6,7 @@ from typing import Any
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
 
-from planner.documents.proposal.proposal import Proposal
+from planner.engine.documents.proposal.proposal import Proposal
 from planner.models import Release
 from planner.services.offers.page_content import Assumption, ProposalContent
 

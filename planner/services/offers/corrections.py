@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from planner.documents.proposal.corrected_quantities import corrected_quantities
+from planner.engine.documents.proposal.corrected_quantities import corrected_quantities
 from planner.models import Offer as StoredOffer
 from planner.services.offers.drafts import Draft
 from planner.services.offers.released import offer_in

@@ -1,7 +1,7 @@
 """Describes the optional items of an order alike for the team and for the client."""
 
-from planner.documents.proposal.english.order import optional_price
-from planner.documents.proposal.english.words import (
+from planner.engine.documents.proposal.english.order import optional_price
+from planner.engine.documents.proposal.english.words import (
     has_cents,
     including,
     money,

@@ -6,59 +6,66 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from planner.documents.content.blocks import Block, Callout, Figure, Text
-from planner.documents.content.document import ACCENT, clean_texts
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.edits.own_fields import own_fields
-from planner.documents.proposal.edits.passages import ChapterWalk, list_passages
-from planner.documents.proposal.edits.rewriting import Edits, follow_rewording
-from planner.documents.proposal.english import assessment, document
-from planner.documents.proposal.english.basis import exclusions, questions
-from planner.documents.proposal.english.change_effects import effects, remaining_risks
-from planner.documents.proposal.english.change_work import proposed_changes
-from planner.documents.proposal.english.chapters import TITLES, added_paragraph, chapter_titles
-from planner.documents.proposal.english.client_request import other_cost_result, request_answer
-from planner.documents.proposal.english.client_requirements import goals, requirements
-from planner.documents.proposal.english.comparison import comparison
-from planner.documents.proposal.english.failure_summaries import (
+from planner.engine.analysis.failures import FailureResult
+from planner.engine.core.plan import Plan
+from planner.engine.documents.content.blocks import Block, Callout, Figure, Text
+from planner.engine.documents.content.document import ACCENT, clean_texts
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.proposal.edits.own_fields import own_fields
+from planner.engine.documents.proposal.edits.passages import ChapterWalk, list_passages
+from planner.engine.documents.proposal.edits.rewriting import Edits, follow_rewording
+from planner.engine.documents.proposal.english import assessment, document
+from planner.engine.documents.proposal.english.basis import exclusions, questions
+from planner.engine.documents.proposal.english.change_effects import effects, remaining_risks
+from planner.engine.documents.proposal.english.change_work import proposed_changes
+from planner.engine.documents.proposal.english.chapters import (
+    TITLES,
+    added_paragraph,
+    chapter_titles,
+)
+from planner.engine.documents.proposal.english.client_request import (
+    other_cost_result,
+    request_answer,
+)
+from planner.engine.documents.proposal.english.client_requirements import goals, requirements
+from planner.engine.documents.proposal.english.comparison import comparison
+from planner.engine.documents.proposal.english.failure_summaries import (
     describe_with_recovery,
     main_failure,
     survives_either_room,
 )
-from planner.documents.proposal.english.failure_table import resilience
-from planner.documents.proposal.english.failures import what_fails
-from planner.documents.proposal.english.migration import (
+from planner.engine.documents.proposal.english.failure_table import resilience
+from planner.engine.documents.proposal.english.failures import what_fails
+from planner.engine.documents.proposal.english.migration import (
     approach,
     migration,
     title as migration_title,
 )
-from planner.documents.proposal.english.offered_work import (
+from planner.engine.documents.proposal.english.offered_work import (
     client_duties,
     risks_of_kept_hosts,
     tests_left_out,
 )
-from planner.documents.proposal.english.opening import lead, title, warnings
-from planner.documents.proposal.english.options import recommendation
-from planner.documents.proposal.english.order import terms
-from planner.documents.proposal.english.prices import prices
-from planner.documents.proposal.english.schedule import remediation_notes, support_gaps
-from planner.documents.proposal.english.situation import background, vm_appendix
-from planner.documents.proposal.english.solution import by_cluster, solution
-from planner.documents.proposal.english.summary import who_answers, why_now
-from planner.documents.proposal.english.total_outages import outage_warning
-from planner.documents.proposal.english.words import TOGETHER, money
-from planner.documents.proposal.english.work_summary import (
+from planner.engine.documents.proposal.english.opening import lead, title, warnings
+from planner.engine.documents.proposal.english.options import recommendation
+from planner.engine.documents.proposal.english.order import terms
+from planner.engine.documents.proposal.english.prices import prices
+from planner.engine.documents.proposal.english.schedule import remediation_notes, support_gaps
+from planner.engine.documents.proposal.english.situation import background, vm_appendix
+from planner.engine.documents.proposal.english.solution import by_cluster, solution
+from planner.engine.documents.proposal.english.summary import who_answers, why_now
+from planner.engine.documents.proposal.english.total_outages import outage_warning
+from planner.engine.documents.proposal.english.words import TOGETHER, money
+from planner.engine.documents.proposal.english.work_summary import (
     price_coverage,
     schedule_overview,
     schedule_title,
 )
-from planner.documents.proposal.facts import Facts
-from planner.documents.proposal.failure_lines import assumes_power_feeds
-from planner.documents.proposal.failures import first_room_failure
-from planner.documents.proposal.preparation import gather_facts
-from planner.documents.proposal.proposal import Proposal
-from planner.engine.analysis.failures import FailureResult
-from planner.engine.core.plan import Plan
+from planner.engine.documents.proposal.facts import Facts
+from planner.engine.documents.proposal.failure_lines import assumes_power_feeds
+from planner.engine.documents.proposal.failures import first_room_failure
+from planner.engine.documents.proposal.preparation import gather_facts
+from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.offers import offer_json
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.clusters import plan_of_clusters

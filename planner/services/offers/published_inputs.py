@@ -7,8 +7,8 @@ from typing import Any
 from django.db.models import QuerySet
 from django.utils import timezone
 
-from planner.documents.content.document_info import DocumentInfo
 from planner.engine.core.plan import Plan
+from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.offers.schema import Offer
 from planner.engine.schema import OwnWork
 from planner.models import Plan as PlanRow, Release

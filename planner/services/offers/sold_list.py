@@ -1,9 +1,9 @@
 """Looks up what a project sells beside a plan's own purchases, for the team's documents."""
 
-from planner.documents.content.sold import Sold
-from planner.documents.deal.sold_goods import for_cluster, sold_goods
-from planner.documents.proposal.hardware_prices import with_pieces
-from planner.documents.proposal.languages import LANGUAGES
+from planner.engine.documents.content.sold import Sold
+from planner.engine.documents.deal.sold_goods import for_cluster, sold_goods
+from planner.engine.documents.proposal.hardware_prices import with_pieces
+from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.offers.options import without_options
 from planner.models import Plan as PlanRow
 from planner.services.offers.accepted import order_for, ordered_goods

@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 from django.db.models import QuerySet
 
-from planner.documents.proposal.change_days import (
+from planner.engine.core.plan import Plan
+from planner.engine.documents.proposal.change_days import (
     suggested_phases,
 )
-from planner.engine.core.plan import Plan
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.phases import (

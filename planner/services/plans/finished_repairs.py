@@ -1,9 +1,9 @@
 """Finds the faults that an option's build progress shows as repaired."""
 
-from planner.documents.build_progress import ONCE, step_progress
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.work import Repair
 from planner.engine.core.plan import Plan
+from planner.engine.documents.build_progress import ONCE, step_progress
 from planner.engine.schema import Observation
 from planner.models import Plan as PlanRow
 from planner.services.build_records import attempts

@@ -3,8 +3,8 @@
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from planner.documents.build_progress import acceptance_progress, build_state, step_progress
 from planner.engine.core.formatting import pluralize
+from planner.engine.documents.build_progress import acceptance_progress, build_state, step_progress
 from planner.engine.validation.coverage import Coverage
 from planner.models import Plan as PlanRow
 from planner.services.build_records import attempts

@@ -11,11 +11,11 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.documents.build_steps import steps
-from planner.documents.cluster_report_script import report_script
 from planner.engine.as_built import NOT_VISIBLE, AsBuilt, Deviation, differs, summary
 from planner.engine.as_built.process import RefusedReportError
 from planner.engine.core.plan import Plan
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.cluster_report_script import report_script
 from planner.models import Action, ClusterReport
 from planner.services import cluster_reports
 from planner.services.jobs import live_workers

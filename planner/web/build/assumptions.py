@@ -10,11 +10,11 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
-from planner.documents.open_questions import OpenQuestion, open_questions
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.designer.topics import SORT_TITLES, AssumedTopic, assumed_topics
+from planner.engine.documents.open_questions import OpenQuestion, open_questions
 from planner.services.plans.saving import save_plan
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.grid.items import save_from_button

@@ -3,7 +3,7 @@
 from django import forms
 from django.contrib import messages
 
-from planner.documents.build_progress import ACCEPTED, FAILED, Task
+from planner.engine.documents.build_progress import ACCEPTED, FAILED, Task
 from planner.engine.schema.fields import one_line
 from planner.services.build_records import mark_tasks_complete
 from planner.web.build.ticks import PostedStep, SeenSteps, StepChangedError, report_changed

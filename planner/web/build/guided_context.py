@@ -6,17 +6,17 @@ from typing import Any
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.documents.build_progress import (
+from planner.engine.core.project_dates import ProjectDates
+from planner.engine.documents.build_progress import (
     Task,
     TaskGroup,
     build_state,
 )
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.content.steps import prose
-from planner.documents.guided_steps import Guide, due_in_later_rounds
-from planner.documents.step_route import Route
-from planner.documents.step_tables import lookups
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.content.steps import prose
+from planner.engine.documents.guided_steps import Guide, due_in_later_rounds
+from planner.engine.documents.step_route import Route
+from planner.engine.documents.step_tables import lookups
 from planner.models import Action
 from planner.web.build.published_steps import PublishedSteps, published_release
 from planner.web.build.shown_steps import (

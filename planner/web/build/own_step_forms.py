@@ -7,7 +7,7 @@ from typing import Any, ClassVar
 from django import forms
 from django.http import QueryDict
 
-from planner.documents.build_steps import BuildStage, Step
+from planner.engine.documents.build_steps import BuildStage, Step
 from planner.engine.schema import OwnStep, OwnWork, StepNote
 from planner.engine.schema.work import MAX_STEP_NAME_LENGTH, MAX_TEXT_LENGTH
 from planner.web.own_work import (

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from planner.documents.open_questions import OpenQuestion
-from planner.documents.open_questions.texts import Owner
+from planner.engine.documents.open_questions import OpenQuestion
+from planner.engine.documents.open_questions.texts import Owner
 from planner.models import Question
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.question_list import FormTopic, form_topics

@@ -5,7 +5,7 @@ from uuid import UUID
 from django.http import Http404, HttpResponse
 from django.views.decorators.http import require_safe
 
-from planner.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.build_steps.script_folder import script_folder
 from planner.web.http import PageRequest, file_headers
 from planner.web.plan_access import open_plan, plan_page
 

@@ -2,12 +2,12 @@
 
 from typing import NamedTuple
 
-from planner.documents.chapters.verdict_reason import (
+from planner.engine.core.formatting import VERDICT_WORDS
+from planner.engine.documents.chapters.verdict_reason import (
     IF_CERTIFIED_WITH_RISKS,
     SUPPORT_ENDED,
     WITH_RISKS,
 )
-from planner.engine.core.formatting import VERDICT_WORDS
 
 MIGRATION_BLOCKED = "Valid, but migration blocked"
 

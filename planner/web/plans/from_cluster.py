@@ -9,9 +9,9 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_safe
 
-from planner.documents.cluster_report_script import report_script
 from planner.engine.as_built.process import RefusedReportError, plan_as_read
 from planner.engine.core.plan import Plan
+from planner.engine.documents.cluster_report_script import report_script
 from planner.engine.importers.cluster_report import NotAClusterReportError, check_size_and_format
 from planner.engine.importers.cluster_report.report import MAX_BYTES, TOO_LARGE
 from planner.engine.validation.report_files.reader import NotAReportError

@@ -6,14 +6,14 @@ from dataclasses import dataclass, replace
 from django.http import QueryDict
 from django.utils import timezone
 
-from planner.documents.proposal.change_days import suggested_days
-from planner.documents.proposal.dated_work import option_work
-from planner.documents.proposal.english.words import quantity
-from planner.documents.proposal.hardware_prices import as_planned
-from planner.documents.proposal.languages import LANGUAGES
-from planner.documents.proposal.proposal import complete_offer, earliest_dates
 from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.documents.proposal.change_days import suggested_days
+from planner.engine.documents.proposal.dated_work import option_work
+from planner.engine.documents.proposal.english.words import quantity
+from planner.engine.documents.proposal.hardware_prices import as_planned
+from planner.engine.documents.proposal.languages import LANGUAGES
+from planner.engine.documents.proposal.proposal import complete_offer, earliest_dates
 from planner.engine.offers.move_costs import (
     OFFERED,
     move_costs,

@@ -4,9 +4,9 @@ import hashlib
 from dataclasses import dataclass
 from difflib import SequenceMatcher
 
-from planner.documents.proposal.edits.passages import Passage
-from planner.documents.proposal.edits.rewriting import Edits, find_successor
-from planner.documents.proposal.english.chapters import TITLES
+from planner.engine.documents.proposal.edits.passages import Passage
+from planner.engine.documents.proposal.edits.rewriting import Edits, find_successor
+from planner.engine.documents.proposal.english.chapters import TITLES
 from planner.engine.offers.schema import Edit
 from planner.services.offers.drafts import Draft
 

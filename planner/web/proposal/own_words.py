@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from django import forms
 
-from planner.documents.proposal.english.chapters import TITLES, chapter_titles
-from planner.documents.proposal.english.opening import suggested_opening
+from planner.engine.documents.proposal.english.chapters import TITLES, chapter_titles
+from planner.engine.documents.proposal.english.opening import suggested_opening
 from planner.engine.offers.schema import Offer
 from planner.engine.schema.work import MAX_TEXT_LENGTH
 from planner.services.offers.drafts import Draft

@@ -5,7 +5,7 @@ from dataclasses import replace
 from django import forms
 from django.http import QueryDict
 
-from planner.documents.proposal.edits.passages import CHAPTERS
+from planner.engine.documents.proposal.edits.passages import CHAPTERS
 from planner.engine.offers.schema import MAX_EDITS, Edit, Offer
 from planner.engine.schema.work import MAX_TEXT_LENGTH
 from planner.web.own_work import text_field

@@ -2,10 +2,10 @@
 
 from django import forms
 
-from planner.documents.proposal.english.concerns import CONCERNS
-from planner.documents.proposal.english.words import sentence
 from planner.engine.core.amounts import AmountReader
 from planner.engine.core.quantities import Period, Quantity
+from planner.engine.documents.proposal.english.concerns import CONCERNS
+from planner.engine.documents.proposal.english.words import sentence
 from planner.engine.offers.client_request import LEASE_BASIS, MAX_TERM_MONTHS, ClientRequest
 from planner.engine.offers.schema import Offer
 from planner.web.forms.fields import read_count, show_number

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from django import forms
 
-from planner.documents.proposal.english.scope import printed_exclusion
-from planner.documents.proposal.english.standard_texts import TEXTS
+from planner.engine.documents.proposal.english.scope import printed_exclusion
+from planner.engine.documents.proposal.english.standard_texts import TEXTS
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.phases import are_existing
 from planner.engine.offers.schema import Offer, Scope

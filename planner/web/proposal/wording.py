@@ -3,11 +3,11 @@
 from collections.abc import Mapping
 from dataclasses import fields, replace
 
-from planner.documents.proposal.build_days import with_current_estimate
-from planner.documents.proposal.change_days import (
+from planner.engine.core.plan import Plan
+from planner.engine.documents.proposal.build_days import with_current_estimate
+from planner.engine.documents.proposal.change_days import (
     with_current_days,
 )
-from planner.engine.core.plan import Plan
 from planner.engine.offers.phases import with_vm_phase
 from planner.engine.offers.placeholders import map_standard_texts, standard_fields
 from planner.engine.offers.schema import Duties, Migration, Offer

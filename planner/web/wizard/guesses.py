@@ -2,10 +2,10 @@
 
 from django.contrib import messages
 
-from planner.documents.open_questions.placeholders import ALL_FACTS
 from planner.engine.core.assumptions import confirm
 from planner.engine.core.paths import path
 from planner.engine.designer.assumptions import with_entered
+from planner.engine.documents.open_questions.placeholders import ALL_FACTS
 from planner.services.plans.answers import follow_today
 from planner.services.plans.today import is_outdated
 from planner.web.findings.answer_places import row_for_answers

@@ -7,7 +7,6 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from planner.documents.proposal.english.pieces import SWITCHES, price_name
 from planner.engine.core.added_parts import is_uncertified
 from planner.engine.core.formatting import (
     TIMES,
@@ -22,6 +21,7 @@ from planner.engine.core.formatting import (
 from planner.engine.core.grouping import by_key
 from planner.engine.core.hardware import model_name
 from planner.engine.core.plan import Plan
+from planner.engine.documents.proposal.english.pieces import SWITCHES, price_name
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.licenses import (
     CORES_IN_A_PACK,

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 
 from crispy_forms.layout import Div
 
-from planner.documents.chapters.license_count import describe_license_count
 from planner.engine.analysis.capacity.license_needs import needs_by_node
 from planner.engine.analysis.capacity.licenses import windows_guests
 from planner.engine.analysis.capacity.owned_licenses import (
@@ -25,6 +24,7 @@ from planner.engine.core.vms import total_load
 from planner.engine.designer.license_costs import list_cost
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.running_cluster import is_description
+from planner.engine.documents.chapters.license_count import describe_license_count
 from planner.engine.schema import OwnedLicenses
 from planner.engine.schema.fields import Edition
 from planner.engine.sizing.licenses import round_half_up

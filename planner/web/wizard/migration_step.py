@@ -6,8 +6,8 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_safe
 
-from planner.documents.open_questions import appliance_question
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.open_questions import appliance_question
 from planner.web.http import PageRequest
 from planner.web.migration_refusals import migration_refusals
 from planner.web.plan_access import open_plan, plan_page

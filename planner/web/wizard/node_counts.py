@@ -3,7 +3,6 @@
 from dataclasses import replace
 from math import ceil
 
-from planner.documents.chapters.resilience import in_words
 from planner.engine.analysis.capacity.memory import memory_with_nodes_down
 from planner.engine.core.formatting import gib, pluralize
 from planner.engine.core.name_series import extend_names
@@ -13,6 +12,7 @@ from planner.engine.designer.answering import answers_of
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.stages.servers import with_processors_for, without_assumed_sizes
+from planner.engine.documents.chapters.resilience import in_words
 from planner.engine.schema import Node
 from planner.engine.sizing.node_count import (
     in_sites,

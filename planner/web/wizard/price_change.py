@@ -3,10 +3,10 @@
 from collections import defaultdict
 from dataclasses import dataclass, replace
 
-from planner.documents.proposal.english.words import money
-from planner.documents.proposal.hardware_prices import plan_prices
-from planner.documents.proposal.languages import LANGUAGES
 from planner.engine.core.device_ids import with_keys_updated
+from planner.engine.documents.proposal.english.words import money
+from planner.engine.documents.proposal.hardware_prices import plan_prices
+from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.offers.pieces import with_times_sign
 from planner.engine.offers.prices import lines_of, total
 from planner.engine.offers.schema import Offer, Piece

@@ -7,13 +7,13 @@ from random import Random
 import pytest
 
 from planner.cli.capacity import capacity_lines
-from planner.documents.build_steps.data_file import plan_data
 from planner.engine.analysis.failures import Component, components_of, simulate_failure
 from planner.engine.analysis.failures.vm_outcomes import SharedResults
 from planner.engine.analysis.placement import place_all
 from planner.engine.analysis.placement.site_loss import site_losses
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.resiliency import MIN_SERVERS
+from planner.engine.documents.build_steps.data_file import plan_data
 from planner.engine.schema import Site
 from tests.analysis.failures.designs import pool
 from tests.support.builders import a_plan, a_vm, a_vm_disk, example

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from planner.cli.failures import matrix_lines
-from planner.documents.prerequisites import prerequisites
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.analysis.failures.prerequisites import failure_prerequisites
+from planner.engine.documents.prerequisites import prerequisites
 from planner.engine.schema import Mpio, Quorum, Site, Witness
 from tests.analysis.failures.designs import POOL, fail, pool, with_arrays
 from tests.rules.test_sound_designs import PLANS

@@ -7,13 +7,13 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.documents import register_sheets
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.script_folder import script_folder
 from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.change_plan.deadlines import missed_deadlines
 from planner.engine.core.paths import with_value
+from planner.engine.documents import register_sheets
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.script_folder import script_folder
 from planner.engine.schema import DomainController, RecoveryGroup, Storage, Witness
 from tests.change_plan.migrations import vm
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts

@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.documents.content.drawn import cluster_panels, fitted_drawings
 from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, standalone_svg
 from planner.engine.diagrams.cluster.reading import read_cluster
+from planner.engine.documents.content.drawn import cluster_panels, fitted_drawings
 from tests.documents.change_steps.changes import change
 
 MARKED = DrawingOptions(compact=True, changes=True)

@@ -3,12 +3,12 @@
 import re
 from dataclasses import replace
 
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.troubleshooting import remedies
-from planner.documents.content.steps import Commands, instructions, plain_lines
 from planner.engine.analysis.network_atc import with_network_atc
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import VERSIONS, at_least
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.troubleshooting import remedies
+from planner.engine.documents.content.steps import Commands, instructions, plain_lines
 from planner.engine.schema import Interface, NicTeam, RecoveryGroup, VirtualSan, VmHba
 from tests.designs import DESIGNS
 from tests.support.builders import EXAMPLES, example

@@ -3,8 +3,8 @@
 import re
 from functools import cache
 
-from planner.documents.build_steps.waves.scripts import ScriptCall
-from planner.documents.content.steps import Commands
+from planner.engine.documents.build_steps.waves.scripts import ScriptCall
+from planner.engine.documents.content.steps import Commands
 from tests.documents.build_steps.commands import (
     ELSEWHERE,
     IN_2008R2,

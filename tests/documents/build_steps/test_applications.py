@@ -1,6 +1,6 @@
 from dataclasses import replace
 
-from planner.documents.build_steps import steps
+from planner.engine.documents.build_steps import steps
 from tests.documents.build_steps.plans import read
 
 

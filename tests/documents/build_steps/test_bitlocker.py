@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps.data_file import features
+from planner.engine.documents.build_steps.data_file import features
 from tests.documents.build_steps.plans import by_key, of_version, printed, read, with_bitlocker
 
 

@@ -3,12 +3,12 @@
 import re
 from dataclasses import replace
 
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.data_file import data_file
-from planner.documents.build_steps.script_files import script_text
-from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.build_steps.step_list import step_data
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.data_file import data_file
+from planner.engine.documents.build_steps.script_files import script_text
+from planner.engine.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.build_steps.step_list import step_data
 from planner.engine.schema import RecoveryGroup
 from tests.documents.build_steps.plans import by_key, of_version, read
 from tests.documents.build_steps.test_scripts import cmdlets

@@ -4,9 +4,9 @@ from functools import cache
 
 import pytest
 
-from planner.documents.content.steps import plain_lines
-from planner.documents.prerequisites.network import network
-from planner.documents.prerequisites.storage import storage
+from planner.engine.documents.content.steps import plain_lines
+from planner.engine.documents.prerequisites.network import network
+from planner.engine.documents.prerequisites.storage import storage
 from tests.documents.build_steps.plans import listed
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts
 

@@ -12,9 +12,9 @@ import tree_sitter_powershell
 from hypothesis import given, settings, strategies as st
 from tree_sitter import Language, Parser
 
-from planner.documents.build_steps.data_file import data_file, plan_data
-from planner.documents.build_steps.psd1 import Shown, is_unprintable, is_usable, write
 from planner.engine.core.plan import VERSIONS
+from planner.engine.documents.build_steps.data_file import data_file, plan_data
+from planner.engine.documents.build_steps.psd1 import Shown, is_unprintable, is_usable, write
 from tests.documents.build_steps.plans import NAMES, of_version, read
 from tests.documents.build_steps.powershell_tokens import (
     BLANKS,

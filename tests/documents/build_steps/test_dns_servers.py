@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps.data_file import network_data
-from planner.documents.chapters.nodes import _ip_settings
+from planner.engine.documents.build_steps.data_file import network_data
+from planner.engine.documents.chapters.nodes import _ip_settings
 from tests.documents.build_steps.plans import by_key, of_version, read
 
 SERVER = "192.0.2.53"

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.step_list import step_data
-from planner.documents.build_steps.switch_ports import port_networks
 from planner.engine.analysis.network_atc import with_network_atc
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.step_list import step_data
+from planner.engine.documents.build_steps.switch_ports import port_networks
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import by_key, of_version, read
 from tests.documents.corpus import for_every_plan, plan_named

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.step_list import step_data
-from planner.documents.content.steps import Checklist
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.step_list import step_data
+from planner.engine.documents.content.steps import Checklist
 from planner.engine.schema import MigrationChoices, OldHost, Processor
 from tests.documents.build_steps.plans import by_key, printed
 from tests.documents.corpus import plan_named

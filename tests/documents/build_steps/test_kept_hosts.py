@@ -6,14 +6,14 @@ from functools import cache
 
 import pytest
 
-from planner.documents.acceptance.numbered import numbered_tests
-from planner.documents.acceptance.rounds import acceptance_rounds
-from planner.documents.build_progress import TaskIndex, all_tasks
-from planner.documents.build_steps import steps
-from planner.documents.chapters.repeated_hosts import repeated_steps
-from planner.documents.content.blocks import StageOpening
-from planner.documents.content.steps import plain_lines
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.acceptance.numbered import numbered_tests
+from planner.engine.documents.acceptance.rounds import acceptance_rounds
+from planner.engine.documents.build_progress import TaskIndex, all_tasks
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.chapters.repeated_hosts import repeated_steps
+from planner.engine.documents.content.blocks import StageOpening
+from planner.engine.documents.content.steps import plain_lines
 from tests.documents.build_steps.plans import listed
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
 

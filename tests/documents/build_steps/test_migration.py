@@ -2,8 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.script_folder import script_folder
 from planner.engine.schema import MigrationChoices, RecoveryGroup, VmSource
 from tests.documents.build_steps.plans import by_key, printed, read
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.documents.build_steps.plan_terms import count_text, disk_name, port_text
+from planner.engine.documents.build_steps.plan_terms import count_text, disk_name, port_text
 from tests.support.builders import a_nic, a_plan, a_volume
 
 

@@ -6,18 +6,18 @@ from functools import cache
 
 import pytest
 
-from planner.documents.acceptance.numbered import numbered_tests
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.command_line import argument, command, netsh
-from planner.documents.build_steps.data_file import data_file
-from planner.documents.build_steps.node_data import node_data
-from planner.documents.build_steps.plan_terms import is_rolling_upgrade
-from planner.documents.build_steps.script_files import script_text
-from planner.documents.build_steps.troubleshooting import remedies
-from planner.documents.chapters.operation import duties
-from planner.documents.content.steps import instructions
 from planner.engine.analysis.network_atc import with_network_atc
 from planner.engine.core.plan import VERSIONS
+from planner.engine.documents.acceptance.numbered import numbered_tests
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.command_line import argument, command, netsh
+from planner.engine.documents.build_steps.data_file import data_file
+from planner.engine.documents.build_steps.node_data import node_data
+from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
+from planner.engine.documents.build_steps.script_files import script_text
+from planner.engine.documents.build_steps.troubleshooting import remedies
+from planner.engine.documents.chapters.operation import duties
+from planner.engine.documents.content.steps import instructions
 from tests.documents.build_steps.plans import (
     all_plans,
     by_key,

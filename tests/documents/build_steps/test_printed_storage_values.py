@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps.iscsi_sessions import iscsi_steps
-from planner.documents.build_steps.rdma_steps import rdma_steps
 from planner.engine.core.paths import with_value
+from planner.engine.documents.build_steps.iscsi_sessions import iscsi_steps
+from planner.engine.documents.build_steps.rdma_steps import rdma_steps
 from tests.designs import DESIGNS
 from tests.documents.corpus import plan_named
 

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from planner.documents.build_steps.vm_data import data_for_test_vm, vm_groups
-from planner.documents.chapters.vms import vms
-from planner.documents.content.blocks import Table
+from planner.engine.documents.build_steps.vm_data import data_for_test_vm, vm_groups
+from planner.engine.documents.chapters.vms import vms
+from planner.engine.documents.content.blocks import Table
 from planner.engine.schema import RecoveryGroup, Vm, VmDisk, VmNic
 from tests.documents.build_steps.plans import by_key, read
 from tests.documents.corpus import plan_named

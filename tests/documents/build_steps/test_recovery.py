@@ -2,9 +2,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps.recovery import other_site
-from planner.documents.build_steps.replica_steps import replica_data
-from planner.documents.chapters.operation import duties
+from planner.engine.documents.build_steps.recovery import other_site
+from planner.engine.documents.build_steps.replica_steps import replica_data
+from planner.engine.documents.chapters.operation import duties
 from planner.engine.schema import RecoveryGroup
 from tests.documents.build_steps.plans import listed, read
 

@@ -5,14 +5,14 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.build_plan import build_plan
-from planner.documents.build_progress import all_tasks
-from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.build_steps.step_list import step_data
-from planner.documents.change_steps import task_steps
-from planner.documents.html import document_html
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.starting_point import as_change
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.build_progress import all_tasks
+from planner.engine.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.build_steps.step_list import step_data
+from planner.engine.documents.change_steps import task_steps
+from planner.engine.documents.html import document_html
 from planner.engine.rules import check
 from planner.services.plans.saving import create_plan
 from tests.designs import DESIGNS

@@ -4,15 +4,15 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_progress import all_tasks
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.english.offered_work import offered_work
-from planner.documents.proposal.preparation import prepare
 from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.change_plan.kept_hosts.work import EnableCompatibility
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
 from planner.engine.core.project_dates import FinishedTask
+from planner.engine.documents.build_progress import all_tasks
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.proposal.english.offered_work import offered_work
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.rules import check
 from tests.change_plan.test_dates import MARCH
 from tests.support.kept_hosts import (

@@ -9,27 +9,27 @@ import docx
 import pytest
 from lxml import html
 
-from planner.documents import register_sheets
-from planner.documents.acceptance.conditions import needs_storage_maintenance_mode
-from planner.documents.acceptance.numbered import numbered_tests
-from planner.documents.acceptance.test_cases import choose_failover_tests
-from planner.documents.acceptance.vms import MAINTENANCE
-from planner.documents.build_plan import build_plan
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.address_commands import address_variable
-from planner.documents.build_steps.command_line import command
-from planner.documents.build_steps.repetition import per_node
-from planner.documents.chapters.acceptance import acceptance_tests
-from planner.documents.chapters.build_steps import stages
-from planner.documents.chapters.operation import duties, handover
-from planner.documents.chapters.values import values
-from planner.documents.chapters.vms import vms
-from planner.documents.chapters.wiring import cabling
-from planner.documents.content.blocks import Section
-from planner.documents.content.steps import Actions, Caution, Commands, StepBlock
-from planner.documents.html import document_html
-from planner.documents.word.writer import write_word
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents import register_sheets
+from planner.engine.documents.acceptance.conditions import needs_storage_maintenance_mode
+from planner.engine.documents.acceptance.numbered import numbered_tests
+from planner.engine.documents.acceptance.test_cases import choose_failover_tests
+from planner.engine.documents.acceptance.vms import MAINTENANCE
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.address_commands import address_variable
+from planner.engine.documents.build_steps.command_line import command
+from planner.engine.documents.build_steps.repetition import per_node
+from planner.engine.documents.chapters.acceptance import acceptance_tests
+from planner.engine.documents.chapters.build_steps import stages
+from planner.engine.documents.chapters.operation import duties, handover
+from planner.engine.documents.chapters.values import values
+from planner.engine.documents.chapters.vms import vms
+from planner.engine.documents.chapters.wiring import cabling
+from planner.engine.documents.content.blocks import Section
+from planner.engine.documents.content.steps import Actions, Caution, Commands, StepBlock
+from planner.engine.documents.html import document_html
+from planner.engine.documents.word.writer import write_word
 from planner.engine.former_wording.released_titles import SUCCESSORS
 from planner.engine.rules import check
 from planner.engine.schema import Interface, Network, Vm

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.step_list import step_data, step_list
 from planner.engine import plan_json
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.step_list import step_data, step_list
 from tests.build.kits import KITS
 from tests.documents.build_steps.plans import all_plans
 

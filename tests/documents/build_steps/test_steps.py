@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.data_file import plan_data
-from planner.documents.build_steps.script_folder import script_folder
-from planner.documents.prerequisites import prerequisites
 from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import VERSIONS
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.data_file import plan_data
+from planner.engine.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.prerequisites import prerequisites
 from planner.engine.schema import Drive, Processor
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import (

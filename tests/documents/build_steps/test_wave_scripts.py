@@ -7,12 +7,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps.waves.scripts import ScriptCall
-from planner.documents.build_zip import pack
-from planner.documents.change_steps import way_back_steps
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.work import work_stages
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.build_steps.waves.scripts import ScriptCall
+from planner.engine.documents.build_zip import pack
+from planner.engine.documents.change_steps import way_back_steps
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.work import work_stages
 from planner.engine.schema.migration import VmSource
 from tests.change_plan.test_move_defaults import new_servers
 from tests.documents.replacements import REPLACEMENTS, replacement

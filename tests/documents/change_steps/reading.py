@@ -1,8 +1,8 @@
 """Finds the tasks and steps of a change."""
 
-from planner.documents.change_steps import task_steps
-from planner.documents.content.steps import plain_lines
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.change_steps import task_steps
+from planner.engine.documents.content.steps import plain_lines
 
 
 def first_task(plan, kind):

@@ -5,8 +5,6 @@ import re
 import pytest
 
 import clusterwright
-from planner.documents.change_steps import task_steps, way_back_steps
-from planner.documents.change_steps.blanks import LABELS
 from planner.engine.change_plan import change_plan
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.baseline import start_change, with_baseline
@@ -17,6 +15,8 @@ from planner.engine.designer.planned_changes import (
     replace_servers,
     upgrade_windows,
 )
+from planner.engine.documents.change_steps import task_steps, way_back_steps
+from planner.engine.documents.change_steps.blanks import LABELS
 from tests.documents.change_steps.changes import sound
 from tests.documents.change_steps.reading import steps_of, text_of
 

@@ -1,7 +1,7 @@
 """A direct cable between two nodes has no link until the second node has been changed."""
 
-from planner.documents.change_steps import task_steps
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.change_steps import task_steps
 from planner.engine.recommendation import recommend
 from tests.recommendation.test_link_speeds import pair
 

@@ -4,11 +4,6 @@ import re
 from dataclasses import replace
 from functools import cache
 
-from planner.documents.change_chapters.team_sheets import team_sheets
-from planner.documents.change_chapters.team_values import addresses
-from planner.documents.change_steps import task_steps, way_back_steps
-from planner.documents.content.blocks import Table
-from planner.documents.printing import build_plan_document
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, map_parts, with_value
@@ -18,6 +13,11 @@ from planner.engine.designer.planned_changes import (
     replace_servers,
     upgrade_windows,
 )
+from planner.engine.documents.change_chapters.team_sheets import team_sheets
+from planner.engine.documents.change_chapters.team_values import addresses
+from planner.engine.documents.change_steps import task_steps, way_back_steps
+from planner.engine.documents.content.blocks import Table
+from planner.engine.documents.printing import build_plan_document
 from planner.engine.recommendation import recommend
 from tests.documents.change_steps.changes import change, pool, sound
 from tests.documents.change_steps.test_steps import assert_in_order, text_of

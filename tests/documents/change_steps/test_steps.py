@@ -6,14 +6,14 @@ from typing import get_args
 
 import pytest
 
-from planner.documents.build_steps import steps
-from planner.documents.change_steps import task_steps, way_back_steps
-from planner.documents.change_steps.procedures import PROCEDURES
-from planner.documents.content.steps import plain_lines
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.work import Kind
 from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.paths import map_parts, with_value
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.change_steps import task_steps, way_back_steps
+from planner.engine.documents.change_steps.procedures import PROCEDURES
+from planner.engine.documents.content.steps import plain_lines
 from planner.engine.schema import Switch
 from tests.documents.build_steps.printed_commands import exists, printed_cmdlets
 from tests.documents.change_steps.changes import CHANGES, change, sound

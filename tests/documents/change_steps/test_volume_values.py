@@ -6,9 +6,9 @@ from functools import cache
 
 import pytest
 
-from planner.documents.content.steps import Checklist
 from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part
+from planner.engine.documents.content.steps import Checklist
 from tests.documents.change_steps.changes import pool, sound
 from tests.documents.change_steps.reading import steps_of, text_of
 

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.english.basis import exclusions
-from planner.documents.proposal.english.offered_work import client_duties, offered_work
-from planner.documents.proposal.english.work_summary import price_coverage
-from planner.documents.proposal.preparation import prepare
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.proposal.english.basis import exclusions
+from planner.engine.documents.proposal.english.offered_work import client_duties, offered_work
+from planner.engine.documents.proposal.english.work_summary import price_coverage
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.schema import Price
 from planner.engine.schema import OwnWork, TaskEdit

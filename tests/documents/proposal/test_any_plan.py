@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.html import document_html
-from planner.documents.proposal.preparation import document, prepare
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.html import document_html
+from planner.engine.documents.proposal.preparation import document, prepare
 from tests.documents.proposal.reading import Html
 from tests.support.any_plan import BENT, INVENTED, SOUND, for_any
 from tests.support.offers import offer_for

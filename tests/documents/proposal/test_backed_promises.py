@@ -4,19 +4,19 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps.move import review_vms
-from planner.documents.chapters.summary_failures import worst_failures
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.content.steps import prose
-from planner.documents.proposal.english.comparison import comparison
-from planner.documents.proposal.english.failures import describe_line
-from planner.documents.proposal.english.headroom import capacity, chart_rows
-from planner.documents.proposal.english.solution import solution
-from planner.documents.proposal.english.total_outages import total_outages
-from planner.documents.proposal.preparation import prepare, remarks
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_steps.move import review_vms
+from planner.engine.documents.chapters.summary_failures import worst_failures
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.content.steps import prose
+from planner.engine.documents.proposal.english.comparison import comparison
+from planner.engine.documents.proposal.english.failures import describe_line
+from planner.engine.documents.proposal.english.headroom import capacity, chart_rows
+from planner.engine.documents.proposal.english.solution import solution
+from planner.engine.documents.proposal.english.total_outages import total_outages
+from planner.engine.documents.proposal.preparation import prepare, remarks
 from planner.engine.schema import Requirement
 from tests.support.offers import TODAY, offer_for
 

@@ -5,10 +5,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.content.blocks import Callout, Figure, Table
-from planner.documents.proposal.english.risks import CONSEQUENCE_OF
-from planner.documents.proposal.preparation import prepare
 from planner.engine.analysis.capacity.volume_space import used_gib_by_volume
+from planner.engine.documents.content.blocks import Callout, Figure, Table
+from planner.engine.documents.proposal.english.risks import CONSEQUENCE_OF
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.schema import Duties, Option, Situation
 from planner.engine.rules import RULES
 from tests.documents.conftest import example

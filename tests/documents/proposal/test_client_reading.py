@@ -6,15 +6,15 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.documents.open_questions import due_questions
-from planner.documents.proposal.english.basis import exclusions, plan_questions
-from planner.documents.proposal.english.offered_work import tests_left_out as boxes_of
-from planner.documents.proposal.english.publishing import offer_to_publish
-from planner.documents.proposal.english.work_exclusions import USUAL_OMISSION
-from planner.documents.proposal.preparation import gather_facts
-from planner.documents.proposal.proposal import Proposal
 from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.change_plan.guesses.headroom import with_headroom
+from planner.engine.documents.open_questions import due_questions
+from planner.engine.documents.proposal.english.basis import exclusions, plan_questions
+from planner.engine.documents.proposal.english.offered_work import tests_left_out as boxes_of
+from planner.engine.documents.proposal.english.publishing import offer_to_publish
+from planner.engine.documents.proposal.english.work_exclusions import USUAL_OMISSION
+from planner.engine.documents.proposal.preparation import gather_facts
+from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.offers import offer_json
 from planner.engine.offers.schema import Question
 from planner.engine.rules import check

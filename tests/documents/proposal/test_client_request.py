@@ -7,10 +7,10 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.documents.proposal.english.opening import suggested_opening
-from planner.documents.proposal.preparation import document, prepare, remarks
-from planner.documents.rack_space import rack_need
 from planner.engine.core.paths import with_value
+from planner.engine.documents.proposal.english.opening import suggested_opening
+from planner.engine.documents.proposal.preparation import document, prepare, remarks
+from planner.engine.documents.rack_space import rack_need
 from planner.engine.offers import offer_json
 from planner.engine.offers.clusters import plan_of_clusters
 from planner.engine.rules import Level, check

@@ -6,14 +6,14 @@ from dataclasses import replace
 import openpyxl
 import pytest
 
-from planner.documents.content.blocks import Definitions, Table
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.english.order import terms
-from planner.documents.proposal.english.pieces import name_for_client
-from planner.documents.proposal.english.scope import with_scope
-from planner.documents.proposal.english.standard_texts import TEXTS
-from planner.documents.proposal.english.words import amount
-from planner.documents.proposal.preparation import document, prepare, price_workbook
+from planner.engine.documents.content.blocks import Definitions, Table
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.proposal.english.order import terms
+from planner.engine.documents.proposal.english.pieces import name_for_client
+from planner.engine.documents.proposal.english.scope import with_scope
+from planner.engine.documents.proposal.english.standard_texts import TEXTS
+from planner.engine.documents.proposal.english.words import amount
+from planner.engine.documents.proposal.preparation import document, prepare, price_workbook
 from planner.engine.offers import offer_json
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.payments import amounts

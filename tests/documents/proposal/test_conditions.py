@@ -5,14 +5,14 @@ from dataclasses import replace
 import pytest
 
 from planner.cli.capacity import capacity_lines
-from planner.documents.proposal.english.prices import prices
-from planner.documents.proposal.english.standard_texts import TEXTS
-from planner.documents.proposal.facts import Facts
-from planner.documents.proposal.hardware_prices import with_pieces
-from planner.documents.proposal.preparation import prepare
-from planner.documents.proposal.proposal import Proposal
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.proposal.english.prices import prices
+from planner.engine.documents.proposal.english.standard_texts import TEXTS
+from planner.engine.documents.proposal.facts import Facts
+from planner.engine.documents.proposal.hardware_prices import with_pieces
+from planner.engine.documents.proposal.preparation import prepare
+from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.offers.schema import Contact, Option, Provider
 from planner.engine.rules import check
 from planner.engine.schema import RecoveryGroup, Requirement

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.deal.needs import needed_purchases
-from planner.documents.proposal.change_effects import Impact, failure_changes
-from planner.documents.proposal.english.solution import solution
 from planner.engine.core.baseline import start_change
 from planner.engine.core.host_ports import is_direct
 from planner.engine.designer.planned_changes import add_node
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.deal.needs import needed_purchases
+from planner.engine.documents.proposal.change_effects import Impact, failure_changes
+from planner.engine.documents.proposal.english.solution import solution
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.schema import Offer, Option, Price
 from planner.engine.recommendation import recommend

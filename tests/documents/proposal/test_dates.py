@@ -5,12 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.english.offered_work import offered_work
-from planner.documents.proposal.english.publishing import offer_to_publish
-from planner.documents.proposal.preparation import remarks
 from planner.engine.change_plan import dated_tasks
 from planner.engine.core.baseline import start_change
 from planner.engine.designer.planned_changes import add_node, upgrade_windows
+from planner.engine.documents.proposal.english.offered_work import offered_work
+from planner.engine.documents.proposal.english.publishing import offer_to_publish
+from planner.engine.documents.proposal.preparation import remarks
 from planner.engine.offers import offer_json
 from planner.engine.offers.schema import Offer, Phase
 from planner.engine.schema import ClosedDates, OwnWork

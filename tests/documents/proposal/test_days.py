@@ -6,10 +6,10 @@ from datetime import date
 import pytest
 
 import clusterwright
-from planner.documents.proposal.change_days import suggested_days
-from planner.documents.proposal.languages import LANGUAGES
-from planner.documents.proposal.proposal import complete_offer
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.proposal.change_days import suggested_days
+from planner.engine.documents.proposal.languages import LANGUAGES
+from planner.engine.documents.proposal.proposal import complete_offer
 from planner.engine.offers import offer_json
 from planner.engine.offers.clusters import plan_of_clusters
 from planner.engine.offers.phases import CHANGE_PHASES, MIGRATION

@@ -4,9 +4,9 @@ import json
 
 import pytest
 
-from planner.documents.content.blocks import Bullets, Callout, Panel, Panels, Strong, Text
-from planner.documents.proposal.edits.passages import ChapterWalk, Passage
-from planner.documents.proposal.edits.rewriting import Edits, find_outdated, follow_rewording
+from planner.engine.documents.content.blocks import Bullets, Callout, Panel, Panels, Strong, Text
+from planner.engine.documents.proposal.edits.passages import ChapterWalk, Passage
+from planner.engine.documents.proposal.edits.rewriting import Edits, find_outdated, follow_rewording
 from planner.engine.offers import offer_json
 from planner.engine.offers.schema import Edit
 

@@ -3,16 +3,16 @@ from datetime import date
 
 import pytest
 
-from planner.documents.proposal.english.failures import (
+from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.proposal.english.failures import (
     SOON,
     describe_recovery,
     describe_user_impact,
     what_fails,
 )
-from planner.documents.proposal.facts import Facts
-from planner.documents.proposal.failure_lines import failure_lines
-from planner.documents.proposal.failures import open_places
-from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.proposal.facts import Facts
+from planner.engine.documents.proposal.failure_lines import failure_lines
+from planner.engine.documents.proposal.failures import open_places
 from planner.engine.rules import check
 from tests.analysis.failures.designs import pool, with_arrays
 from tests.analysis.failures.test_common_designs import non_uniform, virtual_san

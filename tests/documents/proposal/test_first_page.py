@@ -6,12 +6,12 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.documents.content.blocks import Bullets, Table
-from planner.documents.proposal.english.task_phrases import describe_effect
-from planner.documents.proposal.preparation import document, prepare
-from planner.documents.proposal.work_periods import work_periods
 from planner.engine.change_plan import change_plan
 from planner.engine.core.formatting import date, hours
+from planner.engine.documents.content.blocks import Bullets, Table
+from planner.engine.documents.proposal.english.task_phrases import describe_effect
+from planner.engine.documents.proposal.preparation import document, prepare
+from planner.engine.documents.proposal.work_periods import work_periods
 from planner.engine.schema import MigrationChoices
 from planner.services.offers.page_content import ProposalContent
 from tests.documents.proposal.reading import plain

@@ -9,23 +9,23 @@ import pypdf
 import pytest
 
 import clusterwright
-from planner.documents.content.blocks import KeyFigures
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.open_questions import open_questions
-from planner.documents.pdf.child import typesetter
-from planner.documents.proposal.edits.passages import list_passages
-from planner.documents.proposal.edits.rewriting import apply_edits
-from planner.documents.proposal.english.basis import plan_questions
-from planner.documents.proposal.english.publishing import offer_to_publish
-from planner.documents.proposal.english.summary import why_now
-from planner.documents.proposal.preparation import (
+from planner.engine.core.paths import with_value
+from planner.engine.documents.content.blocks import KeyFigures
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.open_questions import open_questions
+from planner.engine.documents.pdf.child import typesetter
+from planner.engine.documents.proposal.edits.passages import list_passages
+from planner.engine.documents.proposal.edits.rewriting import apply_edits
+from planner.engine.documents.proposal.english.basis import plan_questions
+from planner.engine.documents.proposal.english.publishing import offer_to_publish
+from planner.engine.documents.proposal.english.summary import why_now
+from planner.engine.documents.proposal.preparation import (
     document,
     gather_facts,
     prepare,
     price_workbook,
 )
-from planner.documents.proposal.proposal import Proposal
-from planner.engine.core.paths import with_value
+from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.offers import offer_json
 from planner.engine.offers.move_costs import totals
 from planner.engine.offers.prices import sums, total

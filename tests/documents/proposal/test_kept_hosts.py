@@ -6,18 +6,18 @@ from functools import cache
 
 import pytest
 
-from planner.documents.chapters.host_states import failover_notice
-from planner.documents.proposal.build_days import build_days, missing_days
-from planner.documents.proposal.change_days import phase_visits
-from planner.documents.proposal.english.kept_hosts import task_notes
-from planner.documents.proposal.english.licenses import FULLER_HOSTS
-from planner.documents.proposal.english.offered_work import offered_work
-from planner.documents.proposal.preparation import remarks
 from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.change_plan.durations import MINUTES
 from planner.engine.change_plan.timetable import date_range
 from planner.engine.core.formatting import date, storage_size
 from planner.engine.core.paths import with_value
+from planner.engine.documents.chapters.host_states import failover_notice
+from planner.engine.documents.proposal.build_days import build_days, missing_days
+from planner.engine.documents.proposal.change_days import phase_visits
+from planner.engine.documents.proposal.english.kept_hosts import task_notes
+from planner.engine.documents.proposal.english.licenses import FULLER_HOSTS
+from planner.engine.documents.proposal.english.offered_work import offered_work
+from planner.engine.documents.proposal.preparation import remarks
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.phases import PHASES
 from planner.engine.offers.schema import Migration, MoveWave, Offer, Scope

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.english.prices import prices
-from planner.documents.proposal.plan_price import price_plan
-from planner.documents.proposal.preparation import prepare
+from planner.engine.documents.proposal.english.prices import prices
+from planner.engine.documents.proposal.plan_price import price_plan
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers import offer_json
 from planner.engine.offers.prices import lines_of, sums
 from planner.engine.offers.schema import Price

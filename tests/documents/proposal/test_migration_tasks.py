@@ -7,15 +7,15 @@ from functools import cache
 import pytest
 
 from planner import cli
-from planner.documents.content.blocks import Table
-from planner.documents.proposal.dated_work import with_dated_phases
-from planner.documents.proposal.english.migration import migration
-from planner.documents.proposal.preparation import prepare, remarks
-from planner.documents.proposal.proposal import earliest_dates, with_schedule
 from planner.engine import plan_json
 from planner.engine.change_plan import dated_clusters, dated_tasks
 from planner.engine.core.formatting import hours
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.content.blocks import Table
+from planner.engine.documents.proposal.dated_work import with_dated_phases
+from planner.engine.documents.proposal.english.migration import migration
+from planner.engine.documents.proposal.preparation import prepare, remarks
+from planner.engine.documents.proposal.proposal import earliest_dates, with_schedule
 from planner.engine.offers import offer_json
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.clusters import plan_of_clusters

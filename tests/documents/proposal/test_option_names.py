@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.documents.proposal.english.options import option_names
 from planner.engine.designer.change_request import apply_request, read_request
+from planner.engine.documents.proposal.english.options import option_names
 from tests.support.running import running_cluster
 
 

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from planner.documents.content.blocks import Callout, KeyFigures, Table
-from planner.documents.proposal.english.comparison import FAILURES
-from planner.documents.proposal.english.words import money, sentence
+from planner.engine.documents.content.blocks import Callout, KeyFigures, Table
+from planner.engine.documents.proposal.english.comparison import FAILURES
+from planner.engine.documents.proposal.english.words import money, sentence
 from planner.engine.offers.options import without_options
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Offer, Option

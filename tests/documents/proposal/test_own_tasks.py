@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.content.blocks import Signatures
-from planner.documents.proposal.english.offered_work import offered_work
-from planner.documents.proposal.english.publishing import offer_to_publish
-from planner.documents.proposal.proposal import Proposal
 from planner.engine.change_plan import change_plan
+from planner.engine.documents.content.blocks import Signatures
+from planner.engine.documents.proposal.english.offered_work import offered_work
+from planner.engine.documents.proposal.english.publishing import offer_to_publish
+from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.importers.dates import read_date
 from planner.engine.offers import offer_json
 from planner.engine.schema import MaintenanceWindow, OwnTask, OwnWork, TaskEdit

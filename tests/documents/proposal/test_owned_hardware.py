@@ -4,15 +4,15 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps import steps
-from planner.documents.build_steps.preparation import paper_check
-from planner.documents.proposal.english.side_costs import SUPPORT_FOR_OWNED
-from planner.documents.proposal.english.standard_texts import TEXTS
-from planner.documents.proposal.failure_lines import failure_lines
-from planner.documents.proposal.hardware_prices import with_pieces
-from planner.documents.proposal.preparation import prepare
 from planner.engine.core.plan_templates import for_other_clients
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.preparation import paper_check
+from planner.engine.documents.proposal.english.side_costs import SUPPORT_FOR_OWNED
+from planner.engine.documents.proposal.english.standard_texts import TEXTS
+from planner.engine.documents.proposal.failure_lines import failure_lines
+from planner.engine.documents.proposal.hardware_prices import with_pieces
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers import offer_json
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.clauses import Clause

@@ -6,11 +6,11 @@ from dataclasses import replace
 import pypdfium2
 import pytest
 
-from planner.documents.content.blocks import Text
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.preparation import document, prepare
 from planner.engine.designer.planned_changes import replace_servers
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.content.blocks import Text
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.proposal.preparation import document, prepare
 from planner.engine.offers.schema import Price
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check

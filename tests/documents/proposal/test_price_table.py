@@ -2,12 +2,12 @@
 
 from dataclasses import replace
 
-from planner.documents.proposal.english.adapters import adapters
-from planner.documents.proposal.english.prices import prices
-from planner.documents.proposal.english.standard_texts import TEXTS
-from planner.documents.proposal.hardware_prices import with_pieces
-from planner.documents.proposal.preparation import prepare
-from planner.documents.proposal.proposal import Proposal
+from planner.engine.documents.proposal.english.adapters import adapters
+from planner.engine.documents.proposal.english.prices import prices
+from planner.engine.documents.proposal.english.standard_texts import TEXTS
+from planner.engine.documents.proposal.hardware_prices import with_pieces
+from planner.engine.documents.proposal.preparation import prepare
+from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.offers import offer_json
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Price, Term

@@ -5,12 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.english.risks import risks
-from planner.documents.proposal.english.situation import vms_in_scope
-from planner.documents.proposal.english.standard_texts import TEXTS
-from planner.documents.proposal.preparation import prepare
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.proposal.english.risks import risks
+from planner.engine.documents.proposal.english.situation import vms_in_scope
+from planner.engine.documents.proposal.english.standard_texts import TEXTS
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.phases import ASSESSMENT_PHASES, MIGRATION
 from planner.engine.offers.schema import Duties, Migration, Offer, Phase, Price, Situation, Term
 from tests.documents.conftest import example

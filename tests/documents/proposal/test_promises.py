@@ -7,13 +7,13 @@ from itertools import permutations
 
 import pytest
 
-from planner.documents.content.blocks import Figure, Table
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.english.standard_texts import TEXTS
-from planner.documents.proposal.preparation import document, prepare
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.failures.effects import OUTAGE
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.content.blocks import Figure, Table
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.proposal.english.standard_texts import TEXTS
+from planner.engine.documents.proposal.preparation import document, prepare
 from planner.engine.offers.move_costs import YEARLY, move_costs
 from planner.engine.offers.schedule import with_default_weeks
 from planner.engine.offers.schema import Migration, MoveWave, Offer, Price, Situation

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.english.change_effects import effects_table
-from planner.documents.proposal.english.change_work import proposed_changes
-from planner.documents.proposal.english.offered_work import offered_work
-from planner.documents.proposal.english.publishing import offer_to_publish
-from planner.documents.proposal.english.summary import work_warnings
 from planner.engine.core.paths import map_parts, with_value
+from planner.engine.documents.proposal.english.change_effects import effects_table
+from planner.engine.documents.proposal.english.change_work import proposed_changes
+from planner.engine.documents.proposal.english.offered_work import offered_work
+from planner.engine.documents.proposal.english.publishing import offer_to_publish
+from planner.engine.documents.proposal.english.summary import work_warnings
 from planner.engine.recommendation import recommend
 from planner.engine.schema import MaintenanceWindow, OwnWork, TaskEdit, Vm, Witness
 from tests.change_plan.test_repairs import more_memory

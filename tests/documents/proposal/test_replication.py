@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from planner.documents.proposal.english.measures import describe_scope
-from planner.documents.proposal.english.replication import replication
+from planner.engine.documents.proposal.english.measures import describe_scope
+from planner.engine.documents.proposal.english.replication import replication
 from tests.change_plan.test_replication import (
     BOOKS,
     EVERYTHING,

@@ -9,10 +9,6 @@ import pytest
 
 import clusterwright
 from planner import cli
-from planner.documents.content.blocks import Table
-from planner.documents.proposal.english.change_downtime import client_downtime
-from planner.documents.proposal.english.opening import suggested_opening, title
-from planner.documents.proposal.preparation import prepare, remarks
 from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
 from planner.engine.core.baseline import start_change, without_baseline
@@ -24,6 +20,10 @@ from planner.engine.designer.planned_changes import (
     upgrade_windows,
     with_version,
 )
+from planner.engine.documents.content.blocks import Table
+from planner.engine.documents.proposal.english.change_downtime import client_downtime
+from planner.engine.documents.proposal.english.opening import suggested_opening, title
+from planner.engine.documents.proposal.preparation import prepare, remarks
 from planner.engine.offers import offer_json
 from planner.engine.offers.schema import Offer, Option, Phase, Price
 from planner.engine.recommendation import recommend

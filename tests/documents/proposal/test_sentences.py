@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.content.blocks import Table
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.html import document_html
-from planner.documents.proposal.english.summary import who_answers
-from planner.documents.proposal.preparation import document, prepare, remarks
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster
+from planner.engine.documents.content.blocks import Table
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.html import document_html
+from planner.engine.documents.proposal.english.summary import who_answers
+from planner.engine.documents.proposal.preparation import document, prepare, remarks
 from planner.engine.offers.schema import (
     Buyer,
     Contact,

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.failures import open_places, site_failure
-from planner.documents.proposal.preparation import prepare
 from planner.engine.core.paths import replace_at
+from planner.engine.documents.proposal.failures import open_places, site_failure
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.schema import RecoveryGroup, Requirement, StorageArray, Witness
 from tests.documents.conftest import example
 from tests.documents.proposal.test_promises import INFO, sections, text_of

@@ -5,13 +5,13 @@ from functools import cache
 
 import pytest
 
-from planner.documents.content.blocks import Table
-from planner.documents.open_questions import open_questions
-from planner.documents.proposal.english.basis import plan_questions
-from planner.documents.proposal.preparation import remarks
 from planner.engine.core.assumptions import assumed_places, confirm
 from planner.engine.designer.assumptions import with_entered
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.content.blocks import Table
+from planner.engine.documents.open_questions import open_questions
+from planner.engine.documents.proposal.english.basis import plan_questions
+from planner.engine.documents.proposal.preparation import remarks
 from planner.engine.offers.clauses import Clause
 from planner.engine.rules import check
 from planner.engine.schema import Requirement

@@ -6,13 +6,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.dated_work import option_work
-from planner.documents.proposal.english.deadlines import summarize_support_gap
-from planner.documents.proposal.english.task_phrases import describe_work
-from planner.documents.proposal.work_periods import work_periods
 from planner.engine.change_plan import ProjectDates, dated_tasks
 from planner.engine.change_plan.deadlines import missed_deadlines
 from planner.engine.core.baseline import start_change
+from planner.engine.documents.proposal.dated_work import option_work
+from planner.engine.documents.proposal.english.deadlines import summarize_support_gap
+from planner.engine.documents.proposal.english.task_phrases import describe_work
+from planner.engine.documents.proposal.work_periods import work_periods
 from tests.change_plan.test_tasks import more_memory, sound
 from tests.documents.proposal.test_promises import sections, text_of
 

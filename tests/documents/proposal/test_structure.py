@@ -5,8 +5,8 @@ import io
 import pikepdf
 import pytest
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.preparation import document, prepare
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.proposal.preparation import document, prepare
 from tests.documents import ua
 from tests.documents.tagged import Tagged
 from tests.support.builders import example

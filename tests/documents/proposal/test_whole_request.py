@@ -5,13 +5,13 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.build_steps import steps
-from planner.documents.deal.covers import listed_kind
-from planner.documents.proposal.preparation import remarks
 from planner.engine.analysis.backup_storage import backup_tb
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.work import AddTemporaryController
 from planner.engine.core.baseline import start_change
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.deal.covers import listed_kind
+from planner.engine.documents.proposal.preparation import remarks
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.clusters import plan_of_clusters

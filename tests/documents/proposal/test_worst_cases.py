@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.failures import outcome_of
-from planner.documents.proposal.preparation import prepare, remarks
 from planner.engine.analysis.failures import Component, simulate_failure
+from planner.engine.documents.proposal.failures import outcome_of
+from planner.engine.documents.proposal.preparation import prepare, remarks
 from planner.engine.offers.schema import Price, Term
 from planner.engine.schema import Vm
 from tests.analysis.failures.designs import with_arrays

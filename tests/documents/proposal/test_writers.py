@@ -3,10 +3,10 @@
 import re
 from dataclasses import fields, is_dataclass
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.html import document_html
-from planner.documents.proposal.preparation import document, prepare, price_workbook
-from planner.documents.word.writer import write_word
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.html import document_html
+from planner.engine.documents.proposal.preparation import document, prepare, price_workbook
+from planner.engine.documents.word.writer import write_word
 from planner.engine.offers.prices import price_lines
 from tests.documents.proposal.reading import Html, no_pictures, plain, sheet, word_text
 from tests.support.any_plan import for_any

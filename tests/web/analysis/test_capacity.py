@@ -7,14 +7,14 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.chapters.capacity import side_by_side
-from planner.documents.chapters.memory import memory
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.core.paths import change_part
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import default_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.stages.vms import vm_row
+from planner.engine.documents.chapters.capacity import side_by_side
+from planner.engine.documents.chapters.memory import memory
 from planner.engine.rules import check
 from planner.engine.rules.team_policy import TeamPolicy
 from planner.services.plans.saving import create_plan

@@ -6,13 +6,13 @@ import pytest
 from django.http import QueryDict
 
 from planner.cli.capacity import capacity_lines
-from planner.documents.chapters.failures import worst_case
-from planner.documents.chapters.node_drain import failure_during_drain
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import default_answers
 from planner.engine.designer.stages.vms import vm_row
+from planner.engine.documents.chapters.failures import worst_case
+from planner.engine.documents.chapters.node_drain import failure_during_drain
 from planner.engine.schema import Quorum, Witness
 from planner.web.analysis.capacity import placement_context
 from planner.web.analysis.failure_summary import explanation

@@ -15,8 +15,8 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.documents.optional_chapters import CHAPTERS, PARTS
 from planner.engine.core.limits import MAX_PRINT_VIEW_VMS
+from planner.engine.documents.optional_chapters import CHAPTERS, PARTS
 from planner.engine.schema import Vm
 from planner.models import Export, Membership, User
 from planner.models.documents import document_storage

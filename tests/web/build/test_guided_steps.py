@@ -5,13 +5,13 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
-from planner.documents.build_plan import build_plan
-from planner.documents.build_progress import all_tasks
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.guided_steps import is_wave
-from planner.documents.html import document_html
 from planner.engine import plan_json
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_plan import build_plan
+from planner.engine.documents.build_progress import all_tasks
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.guided_steps import is_wave
+from planner.engine.documents.html import document_html
 from planner.engine.schema import StepNote
 from planner.models import StepRecord
 from planner.services.plans.today import create_project

@@ -5,11 +5,11 @@ import re
 import pytest
 from django.urls import reverse
 
-from planner.documents.open_questions import open_questions
 from planner.engine.change_plan import change_plan
 from planner.engine.designer.answering import derive
 from planner.engine.designer.change_request import ChangeRequest
 from planner.engine.designer.questions.answers import default_answers
+from planner.engine.documents.open_questions import open_questions
 from planner.engine.recommendation import recommend
 from planner.engine.recommendation.requested_change import plan_request
 from planner.engine.rules import check

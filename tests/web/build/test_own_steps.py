@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.build_progress import all_tasks
+from planner.engine.documents.build_progress import all_tasks
 from planner.engine.schema import Client, OwnStep, OwnWork, StepNote
 from planner.engine.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from planner.services.plans.saving import create_plan

@@ -7,10 +7,10 @@ import pytest
 from django.contrib.messages import get_messages
 from django.urls import reverse
 
-from planner.documents.html import document_html
-from planner.documents.optional_chapters import CHAPTERS
-from planner.documents.printing import build_plan_document
 from planner.engine.core.limits import MAX_PRINT_VIEW_VMS, MAX_PRINT_VIEW_VOLUMES
+from planner.engine.documents.html import document_html
+from planner.engine.documents.optional_chapters import CHAPTERS
+from planner.engine.documents.printing import build_plan_document
 from planner.engine.schema import Storage, Vm, Volume
 from planner.models import Export
 from planner.services.documents.production import revision_content

@@ -8,9 +8,9 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner import models
-from planner.documents.build_steps import steps
-from planner.documents.content.document_info import DocumentInfo
 from planner.engine import plan_json
+from planner.engine.documents.build_steps import steps
+from planner.engine.documents.content.document_info import DocumentInfo
 from planner.services import build_records
 from planner.services.documents.exports import export_key
 from planner.services.plans.saving import create_plan, save_plan

@@ -6,11 +6,11 @@ import pytest
 from django.urls import reverse
 from lxml import html
 
-from planner.documents.chapters.verdict_reason import supported_sentence
 from planner.engine import schema
 from planner.engine.core.plan import Plan
 from planner.engine.core.question_sentences import QUESTIONS
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.chapters.verdict_reason import supported_sentence
 from planner.engine.rules import check
 from planner.engine.rules.problems import problems
 from planner.services.plans.saving import create_plan

@@ -8,10 +8,10 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.documents.build_progress import ONCE, step_progress
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.stages.vms import vm_row
+from planner.engine.documents.build_progress import ONCE, step_progress
 from planner.engine.offers.schedule import calendar
 from planner.models import ClientReply, Plan as PlanRow
 from planner.services import releases, sharing

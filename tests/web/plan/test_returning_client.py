@@ -6,8 +6,8 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.documents.build_progress import step_progress
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_progress import step_progress
 from planner.engine.offers.purchases import purchases
 from planner.engine.offers.schema import Buyer
 from planner.engine.schema import Client, MaintenanceWindow

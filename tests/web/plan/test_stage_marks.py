@@ -8,8 +8,8 @@ import time_machine
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.documents.build_progress import step_progress
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_progress import step_progress
 from planner.engine.rules import Level
 from planner.engine.schema import AcceptedFinding
 from planner.models import Plan as PlanRow, StepRecord

@@ -5,7 +5,11 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.proposal.failure_lines import UNNOTICED, assumes_power_feeds, failure_lines
+from planner.engine.documents.proposal.failure_lines import (
+    UNNOTICED,
+    assumes_power_feeds,
+    failure_lines,
+)
 from planner.engine.rules import check
 from planner.models import Plan as PlanRow
 from planner.services.plans.today import create_project

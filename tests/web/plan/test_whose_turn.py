@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.build_progress import step_progress
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_progress import step_progress
 from planner.engine.offers.schema import Contact
 from planner.models import Membership, OutgoingEmail, StepRecord
 from planner.services import approval

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.proposal.english.words import money
+from planner.engine.documents.proposal.english.words import money
 from planner.engine.offers.prices import total
 from planner.engine.schema import Client
 from planner.models import ClientReply, Guest, Membership, Plan as PlanRow, Project, Team

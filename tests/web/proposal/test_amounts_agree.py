@@ -16,14 +16,14 @@ import pypdfium2
 import pytest
 from django.urls import reverse
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.deal.price_lines import suggested_lines
-from planner.documents.html import document_html
-from planner.documents.pdf.child import typesetter
-from planner.documents.proposal.english.publishing import offer_to_publish
-from planner.documents.proposal.preparation import document, prepare, price_workbook
-from planner.documents.word.writer import write_word
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.deal.price_lines import suggested_lines
+from planner.engine.documents.html import document_html
+from planner.engine.documents.pdf.child import typesetter
+from planner.engine.documents.proposal.english.publishing import offer_to_publish
+from planner.engine.documents.proposal.preparation import document, prepare, price_workbook
+from planner.engine.documents.word.writer import write_word
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.offers import offer_json
 from planner.engine.offers.bill_of_materials import bill_of_materials

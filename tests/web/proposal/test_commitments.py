@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.proposal.english.basis import exclusions
-from planner.documents.proposal.english.summary import lead
+from planner.engine.documents.proposal.english.basis import exclusions
+from planner.engine.documents.proposal.english.summary import lead
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.offers.schema import Phase, Provider, Scope
 from planner.engine.vmware.existing_vms import CountRules

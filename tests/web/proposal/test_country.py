@@ -5,9 +5,9 @@ import datetime
 import pytest
 from django.urls import reverse
 
-from planner.documents.proposal.english.date_style import month_first
-from planner.documents.proposal.english.offered_work import offered_work
 from planner.engine.core.formatting import clock_time
+from planner.engine.documents.proposal.english.date_style import month_first
+from planner.engine.documents.proposal.english.offered_work import offered_work
 from planner.engine.offers.schema import Edit
 from planner.models import CompanyDetails
 from planner.services.company import company_of

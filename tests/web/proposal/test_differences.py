@@ -7,8 +7,8 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
-from planner.documents.content.document_info import DocumentInfo
 from planner.engine.core.paths import with_value
+from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.offers.schema import Price, Term
 from planner.models import Membership, Release, Role
 from planner.services import approval

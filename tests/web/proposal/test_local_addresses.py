@@ -6,7 +6,7 @@ import pypdf
 import pytest
 from django.template.loader import render_to_string
 
-from planner.documents.pdf.process import Printer
+from planner.engine.documents.pdf.process import Printer
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.releases import release_plan, release_proposal

@@ -8,9 +8,9 @@ import pypdf
 import pytest
 from django.test import Client
 
-from planner.documents.pdf.process import Printer
-from planner.documents.proposal.english.chapters import TITLES, chapter_titles
 from planner.engine.designer.planned_changes import add_node
+from planner.engine.documents.pdf.process import Printer
+from planner.engine.documents.proposal.english.chapters import TITLES, chapter_titles
 from planner.engine.offers import offer_json
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan

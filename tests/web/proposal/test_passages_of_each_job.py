@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.html import document_html
-from planner.documents.proposal.english.publishing import offer_to_publish
 from planner.engine.designer.planned_changes import add_node
+from planner.engine.documents.html import document_html
+from planner.engine.documents.proposal.english.publishing import offer_to_publish
 from planner.engine.offers.schema import Edit
 from planner.models import Release
 from planner.services.offers.client_page import render_page

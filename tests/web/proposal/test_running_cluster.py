@@ -7,8 +7,8 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.documents.pdf.process import Printer
 from planner.engine.designer.planned_changes import add_node
+from planner.engine.documents.pdf.process import Printer
 from planner.engine.offers.offer_json import InvalidOfferError
 from planner.engine.offers.schema import Option
 from planner.models import Plan as PlanRow

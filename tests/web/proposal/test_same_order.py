@@ -6,8 +6,8 @@ from random import Random
 import pytest
 
 from clusterwright import quick_start
-from planner.documents.deal.price_lines import suggested_lines
 from planner.engine.core.paths import with_value
+from planner.engine.documents.deal.price_lines import suggested_lines
 from planner.engine.offers import offer_json
 from planner.engine.schema import TaskEdit
 from planner.services.offers.differences import differences

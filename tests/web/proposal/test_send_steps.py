@@ -9,7 +9,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.documents.pdf.process import DocumentError
+from planner.engine.documents.pdf.process import DocumentError
 from planner.models import (
     ClientReply,
     Event,

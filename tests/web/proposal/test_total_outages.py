@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.content.blocks import Callout
-from planner.documents.proposal.edits.passages import list_passages
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.content.blocks import Callout
+from planner.engine.documents.proposal.edits.passages import list_passages
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan

@@ -6,11 +6,14 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.proposal.build_days import build_days, missing_days, with_estimates
-from planner.documents.proposal.change_days import with_edited_days_kept
-from planner.documents.proposal.corrected_quantities import corrected_quantities
-from planner.documents.proposal.preparation import missing_days_remarks, unpriced_purchase_remarks
-from planner.documents.proposal.proposal import with_schedule
+from planner.engine.documents.proposal.build_days import build_days, missing_days, with_estimates
+from planner.engine.documents.proposal.change_days import with_edited_days_kept
+from planner.engine.documents.proposal.corrected_quantities import corrected_quantities
+from planner.engine.documents.proposal.preparation import (
+    missing_days_remarks,
+    unpriced_purchase_remarks,
+)
+from planner.engine.documents.proposal.proposal import with_schedule
 from planner.engine.offers.phases import DEPLOYMENT, MIGRATION
 from planner.engine.offers.schema import ESTIMATE, Offer
 from planner.services.offers.first_offer import create_first_offer

@@ -3,11 +3,11 @@
 import pytest
 from django.urls import reverse
 
-from planner.documents.proposal.english.comparison import comparison
-from planner.documents.proposal.english.options import recommendation
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.stages.vms import vm_row
+from planner.engine.documents.proposal.english.comparison import comparison
+from planner.engine.documents.proposal.english.options import recommendation
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.schema import Provider
 from planner.engine.rules import check

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.english.words import amount
-from planner.documents.proposal.preparation import prepare
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.proposal.english.words import amount
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Price
 from planner.models import ClientReply

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.proposal import Proposal
+from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.offers.schema import Duties, Goal, Offer, Payment, Phase, Price, Question, Term
 from planner.web.sharing.proposal_news import proposal_news
 

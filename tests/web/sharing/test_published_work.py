@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.english import change_summary
-from planner.documents.proposal.preparation import prepare
 from planner.engine.change_plan import change_plan, dating
 from planner.engine.designer.planned_changes import add_node
+from planner.engine.documents.proposal.english import change_summary
+from planner.engine.documents.proposal.preparation import prepare
 from planner.services.offers.page_content import ProposalContent, load_released_proposal
 from tests.documents.proposal.test_promises import INFO
 from tests.support.offers import offer_for

@@ -17,11 +17,11 @@ from docx.oxml.ns import qn
 from docx.table import Table
 from lxml import html
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.pdf.typesetter import Typesetter
-from planner.documents.proposal.english.pieces import name_for_client
-from planner.documents.proposal.preparation import document, prepare, price_workbook
-from planner.documents.word.writer import write_word
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.pdf.typesetter import Typesetter
+from planner.engine.documents.proposal.english.pieces import name_for_client
+from planner.engine.documents.proposal.preparation import document, prepare, price_workbook
+from planner.engine.documents.word.writer import write_word
 from planner.engine.offers.schema import Buyer, Migration, MoveCost, MoveWave, Price
 from planner.services import sharing
 from planner.services.plans.saving import create_plan

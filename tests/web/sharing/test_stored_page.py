@@ -3,7 +3,7 @@
 import pytest
 
 from clusterwright import quick_start
-from planner.documents.proposal.english import failures
+from planner.engine.documents.proposal.english import failures
 from planner.services.offers import page_content
 from tests.support.jobs import client_link, job_at, main_text, open_link
 from tests.support.released_proposals import release_offer

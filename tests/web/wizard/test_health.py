@@ -3,11 +3,11 @@
 import pytest
 from django.urls import reverse
 
-from planner.documents.build_progress import step_progress
-from planner.documents.printing import build_plan_document
 from planner.engine.core.baseline import start_change
 from planner.engine.core.health import was_found_healthy, without_health
 from planner.engine.core.paths import with_value
+from planner.engine.documents.build_progress import step_progress
+from planner.engine.documents.printing import build_plan_document
 from planner.engine.importers.cluster_report import new_plan
 from planner.engine.rules import check
 from planner.engine.schema import Witness

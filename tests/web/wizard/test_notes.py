@@ -2,10 +2,10 @@
 
 import pytest
 
-from planner.documents.content.document_info import DocumentInfo
-from planner.documents.proposal.english.basis import exclusions
-from planner.documents.proposal.preparation import prepare
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.content.document_info import DocumentInfo
+from planner.engine.documents.proposal.english.basis import exclusions
+from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.importers.vms.merge import MergeResult
 from planner.engine.offers.schema import Offer, Option

@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.documents.proposal.languages import LANGUAGES
 from planner.engine.core.baseline import start_change
 from planner.engine.core.formatting import TIMES, gbps
 from planner.engine.designer.planned_changes import replace_array, replace_servers
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.offers.open_prices import group_of
 from planner.engine.offers.pieces import pieces
 from planner.engine.offers.schema import Offer, Option, Price

@@ -6,7 +6,6 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import resolve, reverse
 
-from planner.documents.proposal.english.measures import describe_scope
 from planner.engine.change_plan import change_plan
 from planner.engine.core.assumptions import assumed_places, confirm, is_assumed
 from planner.engine.core.baseline import start_change
@@ -15,6 +14,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.rooms import has_like_rooms, mirror_array, room_routes, rooms_of
 from planner.engine.designer.answering import with_design
 from planner.engine.designer.planned_changes import replace_servers
+from planner.engine.documents.proposal.english.measures import describe_scope
 from planner.engine.offers.purchases import purchases
 from planner.engine.recommendation import recommend, result as recommendation_result
 from planner.models import Guest, Plan as PlanRow

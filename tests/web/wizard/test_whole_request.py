@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.documents.open_questions import open_questions
 from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.faults import InputError
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.open_questions import open_questions
 from planner.engine.rules import check
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan

@@ -2,12 +2,6 @@
 
 from collections.abc import Iterator
 
-from planner.documents.chapters.quorum import (
-    quorum_outcomes,
-    vote_failures,
-    vote_tables,
-)
-from planner.documents.content.blocks import Table, TableCell
 from planner.engine.analysis.capacity.nodes_down import loses_pool_volumes
 from planner.engine.analysis.quorum.dynamic_quorum import dynamic_witness, initial_votes
 from planner.engine.analysis.quorum.fault_tolerance import (
@@ -20,6 +14,12 @@ from planner.engine.analysis.quorum.votes import VoteTable, vote_table
 from planner.engine.core.formatting import choice
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.documents.chapters.quorum import (
+    quorum_outcomes,
+    vote_failures,
+    vote_tables,
+)
+from planner.engine.documents.content.blocks import Table, TableCell
 from planner.web.design.summaries.parts import (
     NOT_KNOWN,
     Figure,

@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
-from planner.documents.chapters.configuration import Setting
-from planner.documents.content.blocks import Table
+from planner.engine.documents.chapters.configuration import Setting
+from planner.engine.documents.content.blocks import Table
 
 NOT_SET = "Not set"
 NOT_KNOWN = "\N{EN DASH}"

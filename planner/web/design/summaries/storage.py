@@ -3,10 +3,6 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
-from planner.documents.chapters import iscsi_sessions
-from planner.documents.chapters.configuration import Setting, node_settings, tidy
-from planner.documents.chapters.storage import POOL, array_name
-from planner.documents.chapters.storage_sizing import pool_table
 from planner.engine.analysis.capacity.array_space import array_spaces
 from planner.engine.analysis.capacity.storage_pool import drive_roles, pool_drives, pool_space
 from planner.engine.analysis.capacity.usable_storage import pool_usable_gib, usable_storage_gib
@@ -27,6 +23,10 @@ from planner.engine.core.formatting import (
 )
 from planner.engine.core.guessed_hardware import has_guessed_volumes
 from planner.engine.core.plan import Plan
+from planner.engine.documents.chapters import iscsi_sessions
+from planner.engine.documents.chapters.configuration import Setting, node_settings, tidy
+from planner.engine.documents.chapters.storage import POOL, array_name
+from planner.engine.documents.chapters.storage_sizing import pool_table
 from planner.engine.schema import Drive, Node, Volume
 from planner.web.design.summaries.parts import (
     NOT_KNOWN,

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from django.urls import reverse
 
-from planner.documents.proposal.english.words import sentence
 from planner.engine.core.formatting import date, pluralize
+from planner.engine.documents.proposal.english.words import sentence
 from planner.models import Plan as PlanRow, User
 from planner.services.approval import needs_approval, reviews_waiting_for
 from planner.services.offers.differences import describe_differences
