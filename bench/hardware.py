@@ -16,10 +16,10 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
-from planner.engine.core.known_hardware import tables
-from planner.engine.core.known_hardware.adapters import find_adapter
-from planner.engine.core.known_hardware.processors import find_processor
-from planner.engine.core.known_hardware.servers import find_server
+from planner.engine.core.hardware.known_hardware import tables
+from planner.engine.core.hardware.known_hardware.adapters import find_adapter
+from planner.engine.core.hardware.known_hardware.processors import find_processor
+from planner.engine.core.hardware.known_hardware.servers import find_server
 
 Model = tables.KnownProcessor | tables.KnownServer
 

@@ -9,8 +9,8 @@ import sys
 import time
 from contextlib import suppress
 
-from planner.engine.core import quantities
-from planner.engine.core.money import read_cents
+from planner.engine.core.text import quantities
+from planner.engine.core.text.money import read_cents
 from planner.engine.designer.questions.answer_file import read_answers
 from planner.engine.designer.questions.question import AnswersError
 

@@ -23,8 +23,8 @@ from statistics import median, quantiles
 from typing import Any
 
 from bench.serving import Browser, Service, installation
-from planner.engine.core.baseline import start_change
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers, derive
 from planner.engine.designer.questions.answers import default_answers
 from planner.engine.designer.stages.vms import vm_row

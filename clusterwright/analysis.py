@@ -20,8 +20,8 @@ from planner.engine.analysis.failures import (
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.placement.tolerance_json import PlanCapacity
 from planner.engine.comparison import PlanComparison, compare_plans
-from planner.engine.core.baseline import with_baseline
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import with_baseline
 from planner.engine.rules import Report, TeamPolicy
 from planner.engine.rules.policy_file import policy_from_settings, read_policy
 from planner.engine.rules.stages import Stage

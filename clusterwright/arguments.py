@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from math import isfinite
 
+from planner.engine.core.editing.renaming import respell_references
 from planner.engine.core.faults import ArgumentError
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import respell_references
 
 
 def require_plan(value: object, argument: str = "plan") -> Plan:

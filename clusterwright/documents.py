@@ -18,7 +18,7 @@ from planner.engine.core.paper import DEFAULT_PAPER
 from planner.engine.core.plan import Plan
 
 if TYPE_CHECKING:
-    from planner.engine.core.project_dates import ProjectDates
+    from planner.engine.core.dates.project_dates import ProjectDates
     from planner.engine.documents.content.document_info import DocumentInfo
 
 

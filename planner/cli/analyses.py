@@ -9,7 +9,7 @@ from planner.cli.files import read_plan
 from planner.cli.options import add_format_option, add_plan_argument
 from planner.cli.output import OK, print_json, print_lines
 from planner.engine.analysis.failures.components import KINDS
-from planner.engine.core.labels import version_name
+from planner.engine.core.text.labels import version_name
 from planner.engine.validation.forecast import OUTCOME_WORDS, ExpectedOutcome, Forecast, forecast
 
 

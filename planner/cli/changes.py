@@ -9,7 +9,7 @@ from planner.cli.files import UnusableError, errors_about, read_plan, write_outp
 from planner.cli.options import add_format_option, add_plan_argument
 from planner.cli.output import OK, print_json, print_lines
 from planner.engine import plan_json
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.schema.fields import normalize_date
 
 BLOCKED = 1

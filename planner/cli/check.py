@@ -17,10 +17,10 @@ from planner.cli.findings_text import NOUNS, finding_lines, read_finding
 from planner.cli.output import OK, UNUSABLE, print_error, print_json, print_lines
 from planner.cli.sarif import CheckedFile, sarif_log
 from planner.engine.core.faults import ClusterwrightError
-from planner.engine.core.formatting import VERDICT_WORDS, and_list, pluralize
-from planner.engine.core.labels import label
 from planner.engine.core.plan import Plan
-from planner.engine.core.subject_labels import field_at
+from planner.engine.core.text.formatting import VERDICT_WORDS, and_list, pluralize
+from planner.engine.core.text.labels import label
+from planner.engine.core.text.subject_labels import field_at
 from planner.engine.documents.chapters.verdict_reason import (
     WITH_RISKS,
     decisive_questions,

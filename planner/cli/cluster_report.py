@@ -20,8 +20,8 @@ from planner.engine.as_built import (
     compare_with_cluster,
     summary,
 )
-from planner.engine.core.formatting import LEVEL_WORDS
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import LEVEL_WORDS
 from planner.engine.importers.cluster_report import (
     ClusterReport,
     NotAClusterReportError,

@@ -4,7 +4,7 @@ import argparse
 from collections.abc import Sequence
 
 from planner.cli.files import UnusableError
-from planner.engine.core.units import conversion_factor
+from planner.engine.core.text.units import conversion_factor
 from planner.engine.importers.vms.column_meanings import (
     DISK_COUNT,
     DISK_NAMES,

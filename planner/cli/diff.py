@@ -10,7 +10,7 @@ from planner.cli.check import add_policy_option, policy_in
 from planner.cli.files import errors_about, read_plan
 from planner.cli.findings_text import NOUNS
 from planner.engine.comparison import FindingLine, PlanComparison, lines_by_section
-from planner.engine.core.formatting import VERDICT_WORDS
+from planner.engine.core.text.formatting import VERDICT_WORDS
 
 
 def run_diff(options: argparse.Namespace) -> int:

@@ -4,11 +4,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import abbreviate_names
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
-from planner.engine.core.question_sentences import question_sentence
-from planner.engine.core.subject_labels import question_key, subjects_label
+from planner.engine.core.text.name_ranges import abbreviate_names
+from planner.engine.core.text.question_sentences import question_sentence
+from planner.engine.core.text.subject_labels import question_key, subjects_label
 from planner.engine.rules import RULES, Finding, Level, Rule
 from planner.engine.rules.base import always
 from planner.engine.rules.facts import source

@@ -200,7 +200,7 @@ def _section(title: str, lines: Iterable[str]) -> Iterator[str]:
 
 
 def _names(names: Iterable[str]) -> str:
-    from planner.engine.core.name_ranges import abbreviate_names
+    from planner.engine.core.text.name_ranges import abbreviate_names
 
     return abbreviate_names(names, MAX_NAMES)
 

@@ -8,7 +8,7 @@ from planner.cli.fact_coverage import as_markdown
 from planner.cli.options import add_format_option
 from planner.cli.output import OK, print_json, print_lines
 from planner.engine import plan_json
-from planner.engine.core.labels import version_name
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules import RULES, pack_version
 from planner.engine.rules.catalogue import catalogue
 

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.grouping import by_key
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.sizing.export_sizing import ExportSizing
 from planner.engine.sizing.server_choice import ServerChoice
 from planner.engine.vmware.clusters import group_names

@@ -17,11 +17,11 @@ from pydantic_core import to_json
 
 from planner.engine.core import sections
 from planner.engine.core.caching import cache_for_process
+from planner.engine.core.editing.renaming import canonical
 from planner.engine.core.faults import FieldFault, InputError
 from planner.engine.core.paths import is_value_pattern
 from planner.engine.core.plan import FORMAT, Plan
 from planner.engine.core.references import reference_faults
-from planner.engine.core.renaming import canonical
 from planner.engine.schema.field_info import fields_with
 from planner.engine.schema.fields import without_fraction
 

@@ -2,7 +2,7 @@
 
 from typing import Any, TypedDict
 
-from planner.engine.core.labels import FIELDS, choices, lower_first
+from planner.engine.core.text.labels import FIELDS, choices, lower_first
 
 
 class FieldOptions(TypedDict):

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import total_load
+from planner.engine.core.workload.vms import total_load
 from planner.engine.documents.open_questions import OpenQuestion
 from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.documents.proposal.proposal import Proposal

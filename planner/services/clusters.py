@@ -5,8 +5,8 @@ from dataclasses import replace
 from django.db import transaction
 
 from planner.engine.analysis.capacity.owned_licenses import divide_licenses
-from planner.engine.core.baseline import without_baseline
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import without_baseline
 from planner.engine.vmware.clusters import plan_of_cluster, split_export
 from planner.engine.vmware.move_settings import ClusterSplit
 from planner.engine.vmware.split_hardware import with_hardware_still_kept

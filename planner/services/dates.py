@@ -4,7 +4,7 @@ import datetime
 
 from django.utils import timezone
 
-from planner.engine.core import formatting
+from planner.engine.core.text import formatting
 
 
 def date_text(timestamp: datetime.datetime) -> str:

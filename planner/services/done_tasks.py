@@ -7,9 +7,9 @@ from django.db.models import Q
 from django.utils import timezone
 
 from planner.engine.change_plan import ChangePlan, change_plan
-from planner.engine.core import formatting
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text import formatting
 from planner.engine.documents.build_progress import Task, all_tasks, step_progress
 from planner.models import Plan as PlanRow, StepRecord, User
 from planner.services import audit

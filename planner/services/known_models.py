@@ -5,10 +5,10 @@ from dataclasses import dataclass, replace
 
 from django.db.models import Count, Max
 
-from planner.engine.core.formatting import pluralize, value_text
-from planner.engine.core.hardware import HardwareModel, model_name, model_of
-from planner.engine.core.labels import version_name
-from planner.engine.core.like_parts import LikeParts
+from planner.engine.core.hardware.components import HardwareModel, model_name, model_of
+from planner.engine.core.hardware.like_parts import LikeParts
+from planner.engine.core.text.formatting import pluralize, value_text
+from planner.engine.core.text.labels import version_name
 from planner.engine.importers.hardware_list import SLUGS
 from planner.engine.schema import Certification, Node
 from planner.engine.schema.fields import Version, same_name

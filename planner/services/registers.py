@@ -1,7 +1,7 @@
 """Reads a build workbook that was filled in on site, and checks that it belongs to the plan."""
 
-from planner.engine.core.client_names import same_client
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.client_names import same_client
 from planner.engine.documents.register_sheets import editable_registers
 from planner.engine.importers.build_workbook.about_sheet import (
     Origin,

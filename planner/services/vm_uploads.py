@@ -8,7 +8,7 @@ from dataclasses import asdict
 from django.db.models import QuerySet
 from django.utils import timezone
 
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.importers.vms.column_meanings import AssignedColumn
 from planner.engine.importers.vms.files import MissingColumnsError, NotAnExportError, read_inventory
 from planner.engine.importers.vms.inventory import Inventory

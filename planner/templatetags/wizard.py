@@ -5,9 +5,9 @@ from django.urls import reverse
 
 from planner.engine.change_plan import Task
 from planner.engine.change_plan.kept_hosts.work import EnableCompatibility
-from planner.engine.core.formatting import and_list, hours, join_names
+from planner.engine.core.dates.public_holidays import region_name
 from planner.engine.core.plan import Plan
-from planner.engine.core.public_holidays import region_name
+from planner.engine.core.text.formatting import and_list, hours, join_names
 from planner.engine.rules import Finding
 from planner.engine.schema import OwnWork
 from planner.models import Action, Plan as PlanRow

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 
-from planner.engine.core.formatting import choice, pluralize
+from planner.engine.core.text.formatting import choice, pluralize
 from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.models import Plan as PlanRow
 from planner.models.sections import ContentKey, content_key, plan_of

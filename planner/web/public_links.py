@@ -6,8 +6,8 @@ from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
 
-from planner.engine.core import quantities
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text import quantities
+from planner.engine.core.text.formatting import pluralize
 from planner.models import QuestionLink, ShareLink
 from planner.services import sharing
 from planner.services.dates import date_text

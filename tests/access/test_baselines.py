@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.engine import plan_json
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.build_zip import build_zip
 from planner.engine.importers.plan_pdf import plan_from_pdf
 from planner.engine.schema import AcceptedFinding, Client

@@ -9,7 +9,7 @@ from functools import cache
 import openpyxl
 
 from planner.engine import plan_json
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.stages.vms import vm_row
 from planner.engine.documents.printing import build_plan_document
 from planner.engine.offers.sold_materials import NOT_ORDERED, NOT_SOLD

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.analysis.backup_storage import backup_tb, repository_size
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.rules import check
 from planner.engine.schema import VmSource
 from tests.support.requests import request_for, with_backup

@@ -5,7 +5,7 @@ import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.optional_chapters import CHAPTERS
 from planner.engine.schema import ClosedDates

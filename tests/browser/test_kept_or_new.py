@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from planner.engine.core.baseline import retired_devices, start_change
+from planner.engine.core.running.baseline import retired_devices, start_change
 from planner.services.plans.today import create_project
 from tests.browser.conftest import barriers, in_both_modes, sign_in
 from tests.browser.walk import choose, next_button, press

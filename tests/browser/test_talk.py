@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
-from planner.engine.core.hardware import model_of
-from planner.engine.core.plan_templates import remove_client
+from planner.engine.core.editing.plan_templates import remove_client
+from planner.engine.core.hardware.components import model_of
 from planner.models import Comment, LibraryEntry
 from planner.services import comments, library
 from planner.services.plans.saving import create_plan

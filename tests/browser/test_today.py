@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 import clusterwright
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from tests.browser.conftest import barriers, find_message, sign_in
 from tests.browser.walk import press
 from tests.support.projects import a_running_project, save, with_node

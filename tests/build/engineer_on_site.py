@@ -4,7 +4,7 @@ import re
 from dataclasses import replace
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import without_baseline
+from planner.engine.core.running.baseline import without_baseline
 from planner.engine.documents.build_steps.command_line import wrapped
 from planner.engine.documents.change_chapters.folding.procedures import fold_tasks
 from planner.engine.documents.change_chapters.folding.values_file import PATH

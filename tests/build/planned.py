@@ -3,7 +3,7 @@
 import ipaddress
 
 from planner.engine.analysis.capacity.storage_pool import pool_drives
-from planner.engine.core.host_ports import guest_networks, host_networks, uses_weights
+from planner.engine.core.hardware.host_ports import guest_networks, host_networks, uses_weights
 from planner.engine.core.plan import at_least
 from planner.engine.documents.build_steps.plan_terms import (
     BLOCK,

@@ -5,8 +5,8 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.paths import map_parts, with_value
+from planner.engine.core.running.baseline import start_change, with_baseline
 from tests.build.engineer_on_site import CommandError, EngineerOnSite, OutageError, as_new
 from tests.build.planned import planned
 from tests.build.server_room import Site

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, with_value
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.planned_changes import add_node, replace_array
 from tests.build.engineer_on_site import CommandError, EngineerOnSite, as_new
 from tests.build.planned import planned

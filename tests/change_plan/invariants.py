@@ -11,10 +11,10 @@ from planner.engine.change_plan.approaches import best_course
 from planner.engine.change_plan.operations import work_left
 from planner.engine.change_plan.ordering import best_order, shutdowns
 from planner.engine.change_plan.starting_point import starting_point
-from planner.engine.core.baseline import without_baseline
 from planner.engine.core.plan import VERSIONS, at_least
 from planner.engine.core.references import reference_faults
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.running.baseline import without_baseline
+from planner.engine.core.workload.vms import disks_by_volume
 
 
 def assert_sound(plan):

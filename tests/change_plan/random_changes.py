@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.questions.addresses import Numbering
 from planner.engine.designer.questions.backup import SuppliedBackup

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.recommendation import recommend
 from tests.change_plan.invariants import assert_optimal, assert_sound, hardware
 from tests.change_plan.second_opinion import objections

@@ -13,9 +13,9 @@ from planner.engine.change_plan.editing import (
     with_own_task,
 )
 from planner.engine.change_plan.unused_edits import stray_edits, stray_tasks
-from planner.engine.core.baseline import without_baseline, without_own_work
-from planner.engine.core.device_ids import with_keys_updated
-from planner.engine.core.maintenance_window import WEEKDAYS
+from planner.engine.core.dates.maintenance_window import WEEKDAYS
+from planner.engine.core.running.baseline import without_baseline, without_own_work
+from planner.engine.core.running.device_ids import with_keys_updated
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.documents.work import work_stages
 from planner.engine.schema import MaintenanceWindow, OwnTask, TaskEdit

@@ -14,7 +14,7 @@ from planner.engine.change_plan import ProjectDates, change_plan, dated_clusters
 from planner.engine.change_plan.deadlines import missed_deadlines
 from planner.engine.change_plan.unused_edits import own_work_warnings
 from planner.engine.change_plan.windows import dated
-from planner.engine.core.maintenance_window import WEEKDAYS
+from planner.engine.core.dates.maintenance_window import WEEKDAYS
 from planner.engine.schema import (
     ClosedDates,
     FixedWave,

@@ -8,9 +8,9 @@ import pytest
 from clusterwright import quick_start
 from planner.engine.change_plan import change_plan, guesses
 from planner.engine.change_plan.guesses import FACT_BY_KEY, FACTS, open_guesses
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import check_pattern, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.designer.planned_changes import (
     ChangeError,

@@ -3,7 +3,7 @@
 import pytest
 
 import clusterwright
-from planner.engine.core.assumptions import confirm
+from planner.engine.core.editing.assumptions import confirm
 from planner.engine.core.paths import values_at
 from planner.engine.recommendation import recommend
 from tests.support.running import running_cluster

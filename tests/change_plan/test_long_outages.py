@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 
 from planner.engine.change_plan import dated_tasks
-from planner.engine.core.project_dates import FinishedTask
+from planner.engine.core.dates.project_dates import FinishedTask
 from planner.engine.documents.proposal.english.offered_work import offered_work
 from planner.engine.schema import MaintenanceWindow, TaskEdit
 from tests.change_plan.own_work import with_work

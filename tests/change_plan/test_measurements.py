@@ -1,8 +1,8 @@
 """Tests for the free space and the used slots after a completed change."""
 
 from planner.engine.change_plan.measurements import with_measurements_after
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, with_value
+from planner.engine.core.running.baseline import start_change
 from tests.recommendation.designs import client_cluster
 
 

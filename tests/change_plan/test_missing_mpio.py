@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.change_chapters.phrases import describe_change
 from planner.engine.documents.change_steps import way_back_steps
 from planner.engine.documents.proposal.change_scope import Measure, measures

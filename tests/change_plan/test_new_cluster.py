@@ -15,7 +15,7 @@ from planner.engine.change_plan.new_cluster.waves import migration_waves
 from planner.engine.change_plan.states import edited
 from planner.engine.change_plan.waits import planned_trials
 from planner.engine.core.paths import with_value
-from planner.engine.core.vms import total_load
+from planner.engine.core.workload.vms import total_load
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.offers.bill_of_materials import bill_of_materials

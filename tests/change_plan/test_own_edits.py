@@ -9,10 +9,10 @@ from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
 from planner.engine.change_plan.keys import TaskKeys
 from planner.engine.change_plan.optional_tests import SWITCH_TEST
 from planner.engine.change_plan.overview import change_overview
-from planner.engine.core.baseline import with_renames_recorded
-from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import with_value
-from planner.engine.core.rename_detection import apply_renames
+from planner.engine.core.running.baseline import with_renames_recorded
+from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.designer.planned_changes import add_node, replace_servers
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import OwnTask, TaskEdit

@@ -6,8 +6,8 @@ import pytest
 
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.paths import map_parts, with_value
+from planner.engine.core.running.baseline import start_change, with_baseline
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.recommendation import recommend
 from planner.engine.schema import Site

@@ -6,12 +6,12 @@ import pytest
 
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
-from planner.engine.core.baseline import start_change
-from planner.engine.core.corrections import apply_corrections
-from planner.engine.core.health import KINDS
-from planner.engine.core.lasting_faults import subject_after
 from planner.engine.core.paths import change_part, with_value
-from planner.engine.core.stored_baseline import starts_from, with_shareable_baseline
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.running.corrections import apply_corrections
+from planner.engine.core.running.health import KINDS
+from planner.engine.core.running.lasting_faults import subject_after
+from planner.engine.core.running.stored_baseline import starts_from, with_shareable_baseline
 from planner.engine.designer.planned_changes import replace_servers
 from planner.engine.documents.build_progress import Task, step_progress
 from planner.engine.documents.change_steps import task_steps

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import with_baseline
 from planner.engine.core.paths import map_parts, with_value
+from planner.engine.core.running.baseline import with_baseline
 from tests.change_plan.invariants import assert_sound
 from tests.change_plan.second_opinion import objections
 from tests.documents.change_steps.reading import actions, steps_of, text_of

@@ -7,8 +7,8 @@ import pytest
 
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.waits import planned_waits
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, with_value
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.planned_changes import add_node, replace_array
 from planner.engine.documents.change_steps import task_steps
 from tests.change_plan.invariants import assert_sound

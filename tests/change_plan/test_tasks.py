@@ -9,8 +9,8 @@ from planner.engine.analysis.spare_lun import unused_lun
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.durations import MINUTES
 from planner.engine.change_plan.guesses import open_guesses
-from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.baseline import start_change, with_baseline
 from planner.engine.designer.planned_changes import (
     ChangeError,
     add_node,

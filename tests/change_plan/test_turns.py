@@ -14,7 +14,7 @@ from planner.engine.change_plan.deadlines import missed_deadlines
 from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
 from planner.engine.change_plan.new_cluster.wave_editing import WaveEditError, with_vms_moved
 from planner.engine.change_plan.overview import change_overview
-from planner.engine.core.formatting import gib
+from planner.engine.core.text.formatting import gib
 from planner.engine.schema import OwnTask, OwnWork, TaskEdit, Vm, VmDisk, VmSource
 from tests.support.kept_hosts import (
     HOST,

@@ -3,8 +3,8 @@
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.designer.assumptions import with_entered
 from planner.engine.recommendation import recommend
 from tests.change_plan.test_guess_table import advice

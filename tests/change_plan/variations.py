@@ -3,7 +3,7 @@
 from typing import Literal, get_args, get_origin
 
 from planner.engine.analysis.connections.port_speeds import switch_speed
-from planner.engine.core.assumptions import confirm, is_assumed
+from planner.engine.core.editing.assumptions import confirm, is_assumed
 from planner.engine.core.paths import find_value, map_parts, owner_class, parts_at, values_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import field_annotations

@@ -3,7 +3,7 @@
 import pytest
 from django.http import QueryDict
 
-from planner.engine.core.labels import choices
+from planner.engine.core.text.labels import choices
 from planner.engine.importers.column_headers import matching_option
 from planner.web.grid.pasted_rows import read_pasted
 from planner.web.grid.row_paste import paste_into_row_grid

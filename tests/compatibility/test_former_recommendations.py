@@ -5,7 +5,7 @@ from functools import cache
 import pytest
 
 import clusterwright
-from planner.engine.core.ownership import added_cards
+from planner.engine.core.running.ownership import added_cards
 from planner.engine.documents.build_plan import DocumentInfo, build_plan
 from planner.services.plans.today import plan_change
 from tests.support.projects import a_running_project

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.core.rename_detection import apply_renames
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.offers.pieces import priced_quantities
 from planner.engine.offers.schema import Piece
 from planner.services.plans.today import create_project

@@ -5,10 +5,10 @@ from functools import cache
 
 import pytest
 
-from planner.engine.core.baseline import start_change
-from planner.engine.core.ownership import as_today
 from planner.engine.core.paths import with_value
-from planner.engine.core.pending_purchases import as_change, improved_in_place
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.running.ownership import as_today
+from planner.engine.core.running.pending_purchases import as_change, improved_in_place
 from planner.engine.designer.planned_changes import add_node
 from planner.engine.documents.proposal.hardware_prices import plan_prices
 from planner.engine.documents.proposal.languages import LANGUAGES

@@ -3,7 +3,7 @@
 import pytest
 from hypothesis import given, settings, strategies as st
 
-from planner.engine.core.amounts import (
+from planner.engine.core.text.amounts import (
     APOSTROPHES,
     DISKS,
     MEMORY,

@@ -20,7 +20,7 @@ from planner.engine import plan_json
 from planner.engine.core.plan import VERSIONS
 from planner.engine.core.references import reference_faults
 from planner.engine.core.structure import KEYS
-from planner.engine.core.subject_labels import subject_label
+from planner.engine.core.text.subject_labels import subject_label
 from planner.engine.rules import RULES, Level, check
 from planner.engine.rules.problems import problems
 from planner.engine.validation.forecast import ExpectedOutcome, forecast

@@ -1,7 +1,7 @@
 import pytest
 
-from planner.engine.core.applications import vms_by_application
-from planner.engine.core.vms import domain_controllers
+from planner.engine.core.workload.applications import vms_by_application
+from planner.engine.core.workload.vms import domain_controllers
 from tests.support.builders import a_plan, a_vm
 
 

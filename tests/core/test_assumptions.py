@@ -4,9 +4,9 @@ from dataclasses import replace
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.core.assumptions import assumed_places, confirm, confirm_edited
+from planner.engine.core.editing.assumptions import assumed_places, confirm, confirm_edited
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import apply_renames
 from planner.engine.schema import Assumption, Node
 
 MEMORY = Assumption(field="nodes/*/memory_gib", reason="The smallest that fits", sort="order")

@@ -4,7 +4,10 @@ from dataclasses import replace
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.core.baseline import (
+from planner.engine.core.editing.copies import copy_as
+from planner.engine.core.editing.renaming import rename_all_references
+from planner.engine.core.references import reference_faults
+from planner.engine.core.running.baseline import (
     existing_device,
     renamed_baseline,
     retired_devices,
@@ -12,9 +15,6 @@ from planner.engine.core.baseline import (
     with_renames_recorded,
     without_baseline,
 )
-from planner.engine.core.copies import copy_as
-from planner.engine.core.references import reference_faults
-from planner.engine.core.renaming import rename_all_references
 from tests.support.running import running_cluster
 
 

@@ -4,8 +4,12 @@ import re
 
 import pytest
 
-from planner.engine.core.client_names import normalize_client_name, same_client, spelling_pattern
-from planner.engine.core.plan_templates import client_name_pattern, for_other_clients
+from planner.engine.core.editing.plan_templates import client_name_pattern, for_other_clients
+from planner.engine.core.text.client_names import (
+    normalize_client_name,
+    same_client,
+    spelling_pattern,
+)
 from planner.engine.schema import Vm
 from planner.services.clients.redaction import client_pattern
 from tests.support.builders import a_network, a_node, a_plan

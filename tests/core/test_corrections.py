@@ -8,13 +8,17 @@ import pytest
 import clusterwright
 from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
-from planner.engine.core.assumptions import confirm_edited, follow_assumed
-from planner.engine.core.baseline import existing_device, start_change, with_renames_recorded
-from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.editing.assumptions import confirm_edited, follow_assumed
+from planner.engine.core.editing.rename_detection import apply_renames
+from planner.engine.core.editing.renaming import rename_nics
 from planner.engine.core.paths import change_part, with_value
-from planner.engine.core.rename_detection import apply_renames
-from planner.engine.core.renaming import rename_nics
-from planner.engine.core.stored_baseline import cluster_description, starts_from
+from planner.engine.core.running.baseline import (
+    existing_device,
+    start_change,
+    with_renames_recorded,
+)
+from planner.engine.core.running.corrections import apply_corrections
+from planner.engine.core.running.stored_baseline import cluster_description, starts_from
 from planner.engine.designer.planned_changes import add_node, replace_array, replace_servers
 from planner.engine.offers.purchases import purchases
 from tests.support.running import running_cluster

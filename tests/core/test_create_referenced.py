@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.create_referenced import create_referenced
+from planner.engine.core.editing.create_referenced import create_referenced
 from planner.engine.core.references import reference_faults
 from planner.engine.schema import (
     Interface,

@@ -5,11 +5,16 @@ from functools import cache
 
 import pytest
 
-from planner.engine.core.assumptions import assumed_places, confirm, confirm_edited, follow_assumed
-from planner.engine.core.derived_values import DERIVATIONS
+from planner.engine.core.editing.assumptions import (
+    assumed_places,
+    confirm,
+    confirm_edited,
+    follow_assumed,
+)
+from planner.engine.core.editing.derived_values import DERIVATIONS
+from planner.engine.core.editing.rename_detection import LISTS, apply_renames
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import change_part, path
-from planner.engine.core.rename_detection import LISTS, apply_renames
-from planner.engine.core.value_changes import changes
 from planner.engine.designer.answering import derive
 from planner.engine.designer.reasons import REASONS
 from planner.web.grid.list_actions import with_copies

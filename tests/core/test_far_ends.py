@@ -5,13 +5,13 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.analysis.connections.direct_cables import direct_partners
-from planner.engine.core.assumptions import confirm_edited, is_assumed
-from planner.engine.core.baseline import renamed_baseline, start_change
-from planner.engine.core.edit_merge import merge_edits
-from planner.engine.core.far_ends import rename_far_ends
+from planner.engine.core.editing.assumptions import confirm_edited, is_assumed
+from planner.engine.core.editing.edit_merge import merge_edits
+from planner.engine.core.editing.rename_detection import apply_renames
+from planner.engine.core.editing.renaming import rename_nics
+from planner.engine.core.hardware.far_ends import rename_far_ends
 from planner.engine.core.paths import replace_at
-from planner.engine.core.rename_detection import apply_renames
-from planner.engine.core.renaming import rename_nics
+from planner.engine.core.running.baseline import renamed_baseline, start_change
 from planner.engine.designer.design import design
 from planner.engine.designer.questions.identity import with_renamed_nodes
 from planner.engine.designer.quick_start import quick_start

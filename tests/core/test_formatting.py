@@ -1,6 +1,6 @@
 import pytest
 
-from planner.engine.core.formatting import gib_to_tb, sum_text
+from planner.engine.core.text.formatting import gib_to_tb, sum_text
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,6 @@
 import pytest
 
-from planner.engine.core.guest_os import GuestOs, is_linux, parse_guest_os
+from planner.engine.core.workload.guest_os import GuestOs, is_linux, parse_guest_os
 
 
 @pytest.mark.parametrize(

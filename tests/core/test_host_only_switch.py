@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.host_ports import guest_networks, vm_switches
+from planner.engine.core.hardware.host_ports import guest_networks, vm_switches
 from planner.engine.schema import NicTeam, VirtualSwitch
 from planner.services.plans.hardware_rows import hardware_rows, may_change_rows
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, a_vm_nic, an_interface

@@ -1,6 +1,6 @@
 import pytest
 
-from planner.engine.core.host_ports import is_direct
+from planner.engine.core.hardware.host_ports import is_direct
 from tests.support.builders import an_hba
 
 

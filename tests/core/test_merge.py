@@ -7,12 +7,12 @@ from dataclasses import fields, is_dataclass, replace
 import pytest
 from hypothesis import assume, given, settings, strategies as st
 
-from planner.engine.core import rename_detection
-from planner.engine.core.accepted_findings import move_accepted
-from planner.engine.core.merge import Conflict, merge
+from planner.engine.core.editing import rename_detection
+from planner.engine.core.editing.accepted_findings import move_accepted
+from planner.engine.core.editing.merge import Conflict, merge
+from planner.engine.core.editing.renaming import canonical, remove_references, rename_references
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults, references_to
-from planner.engine.core.renaming import canonical, remove_references, rename_references
 from planner.engine.core.structure import KEYS
 from planner.engine.schema import (
     AcceptedFinding,

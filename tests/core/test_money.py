@@ -1,6 +1,6 @@
 import pytest
 
-from planner.engine.core.money import currency_in, read_cents
+from planner.engine.core.text.money import currency_in, read_cents
 
 
 @pytest.mark.parametrize("text", ["0.505", "15,480.505", "9,999,999,999.991"])

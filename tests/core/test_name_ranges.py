@@ -2,7 +2,7 @@ import time
 
 import pytest
 
-from planner.engine.core.name_ranges import name_ranges, natural_sorted
+from planner.engine.core.text.name_ranges import name_ranges, natural_sorted
 
 
 @pytest.mark.parametrize(

@@ -8,9 +8,9 @@ import pytest
 from planner.engine import plan_json
 from planner.engine.change_plan.differences import differences
 from planner.engine.comparison.summary import changes_summary
-from planner.engine.core.baseline import start_change, with_baseline
-from planner.engine.core.merge import merge
-from planner.engine.core.plan_templates import for_other_clients
+from planner.engine.core.editing.merge import merge
+from planner.engine.core.editing.plan_templates import for_other_clients
+from planner.engine.core.running.baseline import start_change, with_baseline
 from planner.engine.core.sections import section_content
 from planner.engine.schema import MaintenanceWindow, OwnStep, OwnTask, OwnWork, StepNote, TaskEdit
 from planner.engine.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH

@@ -1,6 +1,6 @@
 """Tests for which parts of the client's hardware are bought."""
 
-from planner.engine.core.ownership import added_controllers
+from planner.engine.core.running.ownership import added_controllers
 from planner.engine.schema import ArrayPort
 from tests.support.builders import an_array
 

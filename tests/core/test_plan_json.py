@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given, settings, strategies as st
 
 from planner.engine import plan_json
-from planner.engine.core.labels import FIELDS, choices
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import field_annotations, part_of
+from planner.engine.core.text.labels import FIELDS, choices
 from planner.engine.schema import Drive
 from tests.support.builders import EXAMPLES
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.core.processor_counts import processor_count
+from planner.engine.core.text.processor_counts import processor_count
 from planner.engine.designer.questions.server_texts import server
 from planner.engine.importers.server_list import read_servers
 from planner.web.wizard.server_cells import COLUMNS, split_description

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.engine.core import quantities as q
-from planner.engine.core.amounts import AmbiguousError
+from planner.engine.core.text import quantities as q
+from planner.engine.core.text.amounts import AmbiguousError
 
 IN_TB = q.in_terabytes(q.CAPACITY)
 

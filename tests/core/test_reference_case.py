@@ -8,8 +8,8 @@ import pytest
 
 import clusterwright
 from planner.engine import plan_json, rules
+from planner.engine.core.editing.renaming import rename_all_references, respell_references
 from planner.engine.core.references import WORDS, Targets
-from planner.engine.core.renaming import rename_all_references, respell_references
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import a_plan, a_vm, a_vm_disk, a_volume, example, storage
 

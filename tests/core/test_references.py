@@ -1,7 +1,11 @@
 from dataclasses import replace
 
+from planner.engine.core.editing.renaming import (
+    remove_references,
+    rename_own_nics,
+    rename_references,
+)
 from planner.engine.core.references import reference_faults, references_to
-from planner.engine.core.renaming import remove_references, rename_own_nics, rename_references
 from planner.engine.schema import Cluster, ClusterAddress, VirtualSwitch
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, an_interface
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.rename_detection import follow_path, moved_paths
+from planner.engine.core.editing.rename_detection import follow_path, moved_paths
 from tests.support.builders import a_network, a_nic, a_node, a_plan
 
 LAN = a_network("LAN", "management", vlan=10, subnet="10.0.0.0/24")

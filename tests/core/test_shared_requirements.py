@@ -1,6 +1,6 @@
 from dataclasses import replace
 
-from planner.engine.core.shared_requirements import follow_requirements
+from planner.engine.core.workload.shared_requirements import follow_requirements
 from planner.engine.schema import Requirement
 from tests.support.builders import a_plan
 

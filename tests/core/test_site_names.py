@@ -13,8 +13,8 @@ from planner.engine.analysis.connections.racks import racks
 from planner.engine.analysis.fault_domains import fault_domains
 from planner.engine.analysis.preferred_site import preferred_site
 from planner.engine.analysis.quorum.sites import site_topology
+from planner.engine.core.editing.renaming import canonical
 from planner.engine.core.references import reference_faults
-from planner.engine.core.renaming import canonical
 from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, standalone_svg
 from planner.engine.documents.build_plan import build_plan
 from planner.engine.documents.netbox.mapping import netbox_objects

@@ -8,9 +8,9 @@ from planner.engine import plan_json
 from planner.engine.analysis.capacity.volume_space import fixed_gib_by_volume, used_gib_by_volume
 from planner.engine.analysis.failures import parse_components, simulate_failure
 from planner.engine.as_built import compare_with_cluster, take_over
+from planner.engine.core.editing.renaming import remove_references, rename_references
 from planner.engine.core.references import references_to
-from planner.engine.core.renaming import remove_references, rename_references
-from planner.engine.core.vms import split_by_volume, volumes_of
+from planner.engine.core.workload.vms import split_by_volume, volumes_of
 from planner.engine.documents import vm_sheets
 from planner.engine.documents.build_steps.vm_data import vm_data
 from planner.engine.importers.cluster_report import read_cluster_report

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.engine.core.like_parts import like_subjects
-from planner.engine.core.subject_labels import subjects_label
+from planner.engine.core.hardware.like_parts import like_subjects
+from planner.engine.core.text.subject_labels import subjects_label
 from tests.support.builders import a_node, a_plan
 
 

@@ -1,6 +1,6 @@
 import pytest
 
-from planner.engine.core.update_level import Update, parse_update_level
+from planner.engine.core.text.update_level import Update, parse_update_level
 
 DECEMBER_2025 = Update(2512, 5072033, 7462)
 

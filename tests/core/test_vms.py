@@ -1,4 +1,4 @@
-from planner.engine.core import vms as workload
+from planner.engine.core.workload import vms as workload
 from planner.engine.schema import DynamicMemory
 from tests.support.builders import a_plan, a_vm, a_vm_disk, a_vm_nic
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.designer.answering import answers_of, derive
 from planner.engine.designer.questions.answers import default_answers
 from planner.engine.designer.stages.vms import vm_row

@@ -11,18 +11,18 @@ from typing import NamedTuple
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.core.assumptions import (
+from planner.engine.core.editing.assumptions import (
     assumed_fields,
     assumed_places,
     confirm_edited,
     follow_assumed,
     is_assumed,
 )
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import map_parts, path, replace_at, values_at, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.value_changes import changes
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.designer.answering import answers_of, change_answers, replaces_entered_values
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.followed import describe_followed

@@ -6,10 +6,10 @@ from dataclasses import replace
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.core.assumptions import assumed_places, confirm, confirm_edited
+from planner.engine.core.editing.assumptions import assumed_places, confirm, confirm_edited
+from planner.engine.core.editing.renaming import rename_own_nics, rename_references
 from planner.engine.core.references import reference_faults
-from planner.engine.core.renaming import rename_own_nics, rename_references
-from planner.engine.core.vms import volumes_of
+from planner.engine.core.workload.vms import volumes_of
 from planner.engine.designer.answering import answers_of, change_answers, derive
 from planner.engine.designer.design import STAGES
 from planner.engine.designer.edit import Edit

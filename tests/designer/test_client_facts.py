@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from clusterwright import quick_start
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import existing_device, start_change
-from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.faults import ArgumentError
-from planner.engine.core.guessed_hardware import guessed_volumes
-from planner.engine.core.vms import disks_by_volume, volumes_of
+from planner.engine.core.running.baseline import existing_device, start_change
+from planner.engine.core.running.corrections import apply_corrections
+from planner.engine.core.running.guessed_hardware import guessed_volumes
+from planner.engine.core.workload.vms import disks_by_volume, volumes_of
 from planner.engine.designer.answering import answers_of
 from planner.engine.designer.planned_changes import replace_array
 from planner.engine.designer.questions.volumes import VolumeRow

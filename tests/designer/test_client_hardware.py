@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.value_changes import changes
 from planner.engine.designer.answering import answers_of, change_answers, replaces_entered_values
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.port_traffic import ports_of

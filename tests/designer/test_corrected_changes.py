@@ -4,7 +4,7 @@ from functools import cache
 
 import pytest
 
-from planner.engine.core.corrections import apply_corrections
+from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.corrected_changes import with_corrected_hardware
 from planner.engine.designer.planned_changes import add_node, replace_array, replace_servers

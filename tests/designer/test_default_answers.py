@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.core.plan import VERSIONS
 from planner.engine.designer.answering import answers_of, change_answers, default_plan, derive
 from planner.engine.designer.questions.answers import default_answers

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.analysis.capacity.volume_space import volume_spaces
-from planner.engine.core.assumptions import assumed_places, confirm_edited
-from planner.engine.core.vms import volumes_of
+from planner.engine.core.editing.assumptions import assumed_places, confirm_edited
+from planner.engine.core.workload.vms import volumes_of
 from planner.engine.designer.answering import answers_of, change_answers, derive
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import Level, check

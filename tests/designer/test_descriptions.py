@@ -5,8 +5,8 @@ from random import Random
 
 import pytest
 
-from planner.engine.core.known_hardware.processors import find_processor
-from planner.engine.core.quantities import GIB_PER_TB
+from planner.engine.core.hardware.known_hardware.processors import find_processor
+from planner.engine.core.text.quantities import GIB_PER_TB
 from planner.engine.designer.answering import answers_of
 from planner.engine.designer.questions.answer_file import read_answers
 from planner.engine.designer.questions.answers import default_answers

@@ -4,8 +4,8 @@ from dataclasses import replace
 from unittest.mock import patch
 
 from planner.engine.analysis.capacity import license_needs
+from planner.engine.core.editing.value_changes import changes, changes_at
 from planner.engine.core.grouping import by_key
-from planner.engine.core.value_changes import changes, changes_at
 from planner.engine.designer import followed
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.quick_start import quick_start

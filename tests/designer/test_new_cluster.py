@@ -4,9 +4,9 @@ import pytest
 
 from planner.engine.analysis.new_cluster import clashes
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change
-from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.paths import replace_at, with_value
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.designer.corrected_changes import with_corrected_hardware
 from planner.engine.designer.kept_or_new import with_kept_devices
 from planner.engine.designer.planned_changes import replace_array, replace_servers

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.analysis.several_clusters import addresses_used_twice, names_used_twice
-from planner.engine.core.assumptions import confirm_edited
+from planner.engine.core.editing.assumptions import confirm_edited
 from planner.engine.designer.answering import answers_of, change_answers, derive
 from planner.engine.designer.chosen_servers import Site, with_whole_plan
 from planner.engine.designer.questions.question import AnswersError

@@ -6,8 +6,8 @@ import pytest
 
 from planner.engine.analysis.new_cluster import address_clashes, switch_port_clashes
 from planner.engine.change_plan import change_plan
-from planner.engine.core.corrections import apply_corrections
-from planner.engine.core.device_ids import DevicePath, device_predecessors
+from planner.engine.core.running.corrections import apply_corrections
+from planner.engine.core.running.device_ids import DevicePath, device_predecessors
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.designer.corrected_changes import with_corrected_hardware

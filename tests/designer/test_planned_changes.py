@@ -7,9 +7,14 @@ import pytest
 from planner.engine import plan_json
 from planner.engine.analysis.connections.port_numbers import ports_by_switch
 from planner.engine.analysis.new_cluster import is_new_cluster
-from planner.engine.core.baseline import devices, existing_device, retired_devices, start_change
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import PartIndex, replace_at, with_value
-from planner.engine.core.value_changes import changes
+from planner.engine.core.running.baseline import (
+    devices,
+    existing_device,
+    retired_devices,
+    start_change,
+)
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.planned_changes import (

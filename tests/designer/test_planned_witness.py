@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.recommendation import recommend
 from tests.documents.change_steps.changes import sound

@@ -4,10 +4,10 @@ import pytest
 
 from planner.engine import plan_json
 from planner.engine.analysis.placement.tolerance import placement_tolerance
-from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.editing.assumptions import assumed_places
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import path
-from planner.engine.core.value_changes import changes
-from planner.engine.core.vms import volumes_of
+from planner.engine.core.workload.vms import volumes_of
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import default_answers
 from planner.engine.designer.questions.question import AnswersError

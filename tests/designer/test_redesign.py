@@ -6,10 +6,10 @@ import pytest
 
 from planner.engine import plan_json
 from planner.engine.analysis.network_layout.cables import is_cabled_directly, port_groups
-from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.editing.assumptions import assumed_places
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import replace_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.value_changes import changes
 from planner.engine.designer.answering import answers_of, change_answers, with_design
 from planner.engine.designer.port_traffic import ports_of
 from planner.engine.designer.questions.cards import added_card

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import existing_device, retired_devices, start_change
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import with_value
-from planner.engine.core.value_changes import changes
+from planner.engine.core.running.baseline import existing_device, retired_devices, start_change
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.planned_changes import add_node, replace_array, replace_servers
 from planner.engine.designer.port_traffic import missing_traffic

@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.engine.core.baseline import devices, start_change
-from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.paths import values_at
+from planner.engine.core.running.baseline import devices, start_change
+from planner.engine.core.running.guessed_hardware import guessed_topics
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.quick_start import quick_start

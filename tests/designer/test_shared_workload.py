@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.assumptions import assumed_places, confirm, confirm_edited
+from planner.engine.core.editing.assumptions import assumed_places, confirm, confirm_edited
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import replace_at
 from planner.engine.core.references import reference_faults
-from planner.engine.core.rename_detection import apply_renames
-from planner.engine.core.vms import volumes_of
+from planner.engine.core.workload.vms import volumes_of
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.shared_workload import follow_workload, has_same_workload

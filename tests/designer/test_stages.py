@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.paths import replace_at, with_value
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.vms import volumes_of
+from planner.engine.core.workload.vms import volumes_of
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Network, Node, Switch, Volume

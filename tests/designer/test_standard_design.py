@@ -5,10 +5,10 @@ from dataclasses import fields, replace
 import pytest
 
 from planner.engine import plan_json, schema
+from planner.engine.core.editing.value_changes import changes
+from planner.engine.core.hardware.standby import standby_ports
 from planner.engine.core.paths import parts_at, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import standby_ports
-from planner.engine.core.value_changes import changes
 from planner.engine.designer.answering import answers_of, change_answers, derive, suggest_again
 from planner.engine.designer.generic_names import is_generic
 from planner.engine.designer.questions.answers import default_answers

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.designer import topic_values as values
 from planner.engine.designer.reasons import REASONS
 from planner.engine.designer.running_cluster import OWNED_FIELDS

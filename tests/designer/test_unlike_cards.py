@@ -3,9 +3,9 @@
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.renaming import rename_own_nics
 from planner.engine.core.paths import replace_at
-from planner.engine.core.renaming import rename_own_nics
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.planned_changes import add_node
 from planner.engine.designer.port_traffic import fits_one_table

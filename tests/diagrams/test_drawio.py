@@ -7,7 +7,7 @@ from xml.etree import ElementTree
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.similar_nodes import group_similar_nodes
+from planner.engine.core.hardware.similar_nodes import group_similar_nodes
 from planner.engine.diagrams.cluster import draw_cluster, standalone_svg
 from planner.engine.diagrams.drawio import drawio_file
 from planner.engine.diagrams.ethernet import ethernet_diagram

@@ -4,7 +4,7 @@ from itertools import combinations
 
 import pytest
 
-from planner.engine.core.similar_nodes import group_similar_nodes
+from planner.engine.core.hardware.similar_nodes import group_similar_nodes
 from planner.engine.diagrams.host import host_diagram
 from planner.engine.diagrams.text import width_of
 from planner.engine.schema import ArrayPort, Mpio, NicTeam, VirtualSwitch

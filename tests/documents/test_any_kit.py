@@ -6,7 +6,7 @@ The scripts and the workbook are part of the build kit.
 from dataclasses import replace
 
 from planner.engine.change_plan.build_obstacle import build_obstacle
-from planner.engine.core.lifecycle import upgrade_obstacle
+from planner.engine.core.dates.lifecycle import upgrade_obstacle
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.build_steps.script_folder import script_folder
 from planner.engine.documents.register_sheets import editable_registers, registers

@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.analysis.connections.cabled_ports import cabled_ports
 from planner.engine.analysis.connections.racks import racks
-from planner.engine.core.hosted_arrays import host_of, is_hosted, mirror_networks
+from planner.engine.core.hardware.hosted_arrays import host_of, is_hosted, mirror_networks
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.chapters.procedures import procedures
 from planner.engine.documents.chapters.storage import array_table

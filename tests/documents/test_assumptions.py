@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.designer.answering import derive
 from planner.engine.designer.topic_values import guests
 from planner.engine.documents.build_plan import annex, build_plan

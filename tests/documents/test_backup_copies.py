@@ -7,9 +7,9 @@ import pytest
 import clusterwright
 from planner.engine.analysis.backup_storage import backup_tb
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change
 from planner.engine.core.faults import InputError
-from planner.engine.core.vms import total_load
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.workload.vms import total_load
 from planner.engine.designer.questions.backup import SuppliedBackup
 from planner.engine.documents.build_steps.data_file import plan_data
 from planner.engine.documents.deal import deal

@@ -8,10 +8,10 @@ import pytest
 
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.guesses import open_guesses
-from planner.engine.core.assumptions import assumed_places, confirm
-from planner.engine.core.baseline import start_change
+from planner.engine.core.editing.assumptions import assumed_places, confirm
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import with_value
-from planner.engine.core.rename_detection import apply_renames
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.planned_changes import replace_array, replace_servers
 from planner.engine.documents.open_questions import open_questions
 from planner.engine.documents.proposal.english.measures import change_name

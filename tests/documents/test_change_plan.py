@@ -11,8 +11,8 @@ from pypdf import PdfReader
 
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.guesses import open_guesses
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.planned_changes import add_node, upgrade_windows
 from planner.engine.diagrams.cluster.labels import SPEC
 from planner.engine.documents.build_plan import annex

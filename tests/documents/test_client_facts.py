@@ -4,10 +4,10 @@ from dataclasses import replace
 
 from planner.engine.analysis.capacity.array_space import array_spaces
 from planner.engine.change_plan.guesses import open_guesses
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import start_change
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import change_part, with_value
-from planner.engine.core.vms import AVERAGE_VM_NAMES
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.workload.vms import AVERAGE_VM_NAMES
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.planned_changes import add_node, replace_array
 from planner.engine.designer.questions.volumes import VolumeRow

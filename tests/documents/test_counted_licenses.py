@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.engine.core.baseline import start_change
 from planner.engine.core.faults import InputError
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.shared_workload import follow_workload
 from planner.engine.documents.deal import deal
 from planner.engine.documents.deal.covers import kinds_of

@@ -2,7 +2,7 @@ import datetime
 
 import pytest
 
-from planner.engine.core import formatting
+from planner.engine.core.text import formatting
 from planner.engine.documents.content.blocks import column_percentages
 from planner.templatetags import plan_format
 

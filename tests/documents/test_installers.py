@@ -7,8 +7,8 @@ import pytest
 
 import clusterwright
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.proposal.english.offered_work import client_duties, offered_work

@@ -9,8 +9,8 @@ import pytest
 from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.change_plan.kept_hosts.periods import joined_periods
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.paths import with_value
-from planner.engine.core.project_dates import ProjectDates
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.conversion.procedure import ROLL_BACK
 from planner.engine.documents.build_steps.kept_hosts.esxi import empty_esxi_host

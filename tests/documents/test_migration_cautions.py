@@ -10,9 +10,9 @@ import pytest
 import clusterwright
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.deadlines import missed_deadlines
-from planner.engine.core.formatting import date, hours
+from planner.engine.core.dates.working_days import DAY
 from planner.engine.core.paths import with_value
-from planner.engine.core.working_days import DAY
+from planner.engine.core.text.formatting import date, hours
 from planner.engine.documents.build_steps.conversion.tools import transfer
 from planner.engine.documents.chapters.vms import vms as vm_chapter
 from planner.engine.schema import MaintenanceWindow, OldHost, VmDisk

@@ -9,8 +9,8 @@ import openpyxl
 import pytest
 
 from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
-from planner.engine.core.baseline import start_change
-from planner.engine.core.formatting import date
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.text.formatting import date
 from planner.engine.documents.build_zip import pack
 from planner.engine.documents.printing import build_plan_document
 from planner.engine.documents.register_sheets import build_steps

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.assumptions import confirm, is_assumed
-from planner.engine.core.formatting import WRITE_IN
+from planner.engine.core.editing.assumptions import confirm, is_assumed
 from planner.engine.core.paths import with_value
+from planner.engine.core.text.formatting import WRITE_IN
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.documents.open_questions import open_questions
 from planner.engine.documents.open_questions.array_support import ARRAY_SUPPORT

@@ -11,8 +11,8 @@ import pytest
 import clusterwright
 from planner.cli import main
 from planner.engine import plan_json
-from planner.engine.core.formatting import gib
 from planner.engine.core.paths import map_parts
+from planner.engine.core.text.formatting import gib
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.chapters.bill_of_materials import materials
 from planner.engine.documents.chapters.summary_failures import failures_by_kind

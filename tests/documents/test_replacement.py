@@ -7,8 +7,8 @@ import pytest
 import clusterwright
 from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
-from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.paths import change_part, with_value
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.documents.acceptance.test_cases import choose_failover_tests
 from planner.engine.documents.build_steps.beside_cluster import built_plan
 from planner.engine.documents.change_steps import task_steps

@@ -7,7 +7,7 @@ import pytest
 
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.change_plan import change_plan
-from planner.engine.core.project_dates import Milestone
+from planner.engine.core.dates.project_dates import Milestone
 from planner.engine.documents.build_plan import annex, build_plan
 from planner.engine.documents.content.blocks import Table
 from planner.engine.documents.open_questions import open_questions

@@ -4,7 +4,7 @@ import pypdfium2
 import pytest
 
 import clusterwright
-from planner.engine.core.assumptions import confirm
+from planner.engine.core.editing.assumptions import confirm
 from planner.engine.core.paths import path
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.change_chapters.team_sheets import team_sheets as change_sheets

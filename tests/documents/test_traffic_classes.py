@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.engine.analysis.network_atc import with_network_atc
-from planner.engine.core.traffic_classes import traffic_classes, traffic_classes_text
+from planner.engine.core.hardware.traffic_classes import traffic_classes, traffic_classes_text
 from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.build_steps.network_atc import intent_data
 from planner.engine.documents.build_steps.node_data import node_data

@@ -7,7 +7,7 @@ import pytest
 
 from planner.engine.analysis.capacity.memory import node_memory
 from planner.engine.analysis.failures import failure_matrix
-from planner.engine.core.formatting import number
+from planner.engine.core.text.formatting import number
 from planner.engine.diagrams.cluster import draw_cluster, standalone_svg
 from planner.engine.documents.build_plan import build_plan
 from planner.engine.documents.chapters.as_built import unread_warning

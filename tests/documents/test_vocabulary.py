@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import at_least
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.chapters.assumptions import assumed_values
 from planner.engine.documents.chapters.resilience import is_redundant

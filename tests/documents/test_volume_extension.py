@@ -1,9 +1,9 @@
 """Tests that the instructions for extending a volume cannot be mistaken for shrinking it."""
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change
-from planner.engine.core.formatting import gib
 from planner.engine.core.paths import change_part
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.text.formatting import gib
 from planner.engine.documents.change_chapters.team_sheets import team_sheets
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.documents.change_steps.volumes import NEVER_SHRINK

@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.array_types import uses_single_subnet
-from planner.engine.core.guessed_hardware import guessed_topics
+from planner.engine.core.hardware.array_types import uses_single_subnet
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.guessed_hardware import guessed_topics
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.questions.answer_file import read_answers
 from planner.engine.designer.questions.shared_storage import controllers

@@ -2,16 +2,16 @@
 
 import pytest
 
-from planner.engine.core.known_hardware import tables
-from planner.engine.core.known_hardware.adapters import find_adapter
-from planner.engine.core.known_hardware.nodes import is_old, offered_cores
-from planner.engine.core.known_hardware.processors import (
+from planner.engine.core.hardware.known_hardware import tables
+from planner.engine.core.hardware.known_hardware.adapters import find_adapter
+from planner.engine.core.hardware.known_hardware.nodes import is_old, offered_cores
+from planner.engine.core.hardware.known_hardware.processors import (
     find_processor,
     generation_of,
     has_features_of,
     is_processor_model,
 )
-from planner.engine.core.known_hardware.servers import find_server
+from planner.engine.core.hardware.known_hardware.servers import find_server
 from planner.engine.schema import Node, Processor
 
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.engine.core.baseline import start_change
-from planner.engine.core.known_hardware.processor_fit import is_other_generation
+from planner.engine.core.hardware.known_hardware.processor_fit import is_other_generation
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.rules import Level
 from planner.engine.schema import Node, Processor

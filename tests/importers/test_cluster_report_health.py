@@ -8,7 +8,7 @@ import pytest
 from planner.engine.analysis.failures.current_faults import already_down
 from planner.engine.as_built import compare_with_cluster
 from planner.engine.as_built.history import with_history
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.importers.cluster_report import lay_over, new_plan
 from planner.engine.schema import Observation
 from tests.support.cluster_reports import GIB, parsed

@@ -7,7 +7,7 @@ from dataclasses import replace
 from hypothesis import given, settings, strategies as st
 
 from planner.engine import plan_json, sandbox
-from planner.engine.core.renaming import canonical
+from planner.engine.core.editing.renaming import canonical
 from planner.engine.importers import table_export
 from planner.engine.importers.columns import ColumnIndex
 from planner.engine.importers.known_headers import SPELLINGS

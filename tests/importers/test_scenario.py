@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine import plan_json
 from planner.engine.as_built.process import plan_as_read
-from planner.engine.core.plan_templates import for_other_clients
+from planner.engine.core.editing.plan_templates import for_other_clients
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.importers.vms.merge import merge_inventory

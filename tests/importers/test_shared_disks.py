@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.engine.core.vms import has_shared_disk
+from planner.engine.core.workload.vms import has_shared_disk
 from planner.engine.importers.cluster_report import new_plan
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import ImportChoices

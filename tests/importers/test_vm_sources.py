@@ -8,10 +8,10 @@ from planner.engine import plan_json
 from planner.engine.comparison import changes_summary
 from planner.engine.comparison.change_lines import change_lines
 from planner.engine.comparison.changes import changes
-from planner.engine.core.copies import copy_as
-from planner.engine.core.kept_hosts import existing_hosts
+from planner.engine.core.editing.copies import copy_as
+from planner.engine.core.editing.plan_templates import for_other_clients, item_template
 from planner.engine.core.paths import change_part
-from planner.engine.core.plan_templates import for_other_clients, item_template
+from planner.engine.core.running.kept_hosts import existing_hosts
 from planner.engine.designer.design import design
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.importers.vms.inventory import (

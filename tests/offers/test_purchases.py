@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change, without_baseline
-from planner.engine.core.ownership import as_today
 from planner.engine.core.paths import map_parts, replace_at, with_value
-from planner.engine.core.purchase_marking import with_upgrades_marked
+from planner.engine.core.running.baseline import start_change, without_baseline
+from planner.engine.core.running.ownership import as_today
+from planner.engine.core.running.purchase_marking import with_upgrades_marked
 from planner.engine.designer.answering import answers_of
 from planner.engine.designer.questions.cards import Card
 from planner.engine.designer.quick_start import quick_start

@@ -2,7 +2,7 @@ import datetime
 
 import pytest
 
-from planner.engine.core.working_days import MONDAY_TO_FRIDAY
+from planner.engine.core.dates.working_days import MONDAY_TO_FRIDAY
 from planner.engine.offers.schedule import calendar, with_dates
 from planner.engine.offers.schema import CHANGE_PLAN, Migration, MoveWave, Offer, Phase
 from planner.engine.offers.task_dates import TaskDays, dated_phases

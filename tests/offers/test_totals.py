@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from planner.engine import plan_json
 from planner.engine.analysis.capacity.license_versions import license_edition, license_version
 from planner.engine.analysis.capacity.licenses import licenses
-from planner.engine.core.guest_os import is_desktop
+from planner.engine.core.workload.guest_os import is_desktop
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.proposal.hardware_prices import as_planned, plan_prices, with_pieces
 from planner.engine.documents.proposal.languages import LANGUAGES

@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.guessed_hardware import guessed_hardware
 from planner.engine.core.paths import map_parts, with_value
-from planner.engine.core.purchase_marking import with_upgrades_marked
+from planner.engine.core.running.guessed_hardware import guessed_hardware
+from planner.engine.core.running.purchase_marking import with_upgrades_marked
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.questions.cards import Card
 from planner.engine.designer.quick_start import quick_start

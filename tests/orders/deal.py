@@ -12,8 +12,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from clusterwright import quick_start
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.baseline import start_change
 from planner.engine.offers import offer_json
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Price

@@ -5,8 +5,8 @@ import datetime
 import pytest
 from django.utils import timezone
 
-from planner.engine.core.baseline import start_change
-from planner.engine.core.formatting import date
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.text.formatting import date
 from planner.engine.offers import offer_json
 from planner.engine.offers.schedule import calendar
 from planner.engine.offers.schema import Option

@@ -8,8 +8,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.formatting import date
 from planner.engine.core.paths import with_value
+from planner.engine.core.text.formatting import date
 from planner.engine.offers import offer_json
 from planner.engine.offers.schedule import calendar
 from planner.services.done_tasks import done_tasks

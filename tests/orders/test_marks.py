@@ -7,7 +7,7 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.models import Team
 from planner.services.plans.transfer import move_plan
 from tests.orders.deal import Deal, change, with_memory

@@ -4,7 +4,7 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.engine.offers import offer_json
 from planner.engine.offers.schedule import calendar
 from planner.services.mail import deliver_waiting

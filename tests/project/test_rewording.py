@@ -9,8 +9,8 @@ from planner.cli import column_option
 from planner.engine.as_built import deviations, sentences
 from planner.engine.comparison.change_lines import item_name
 from planner.engine.comparison.changes import changes
-from planner.engine.core import labels
 from planner.engine.core.field_paths import leaves
+from planner.engine.core.text import labels
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.chapters.configuration import names_text
 from planner.engine.importers.vms import list_layout

@@ -3,8 +3,8 @@
 import re
 from collections import Counter
 
-from planner.engine.core.host_ports import physical_port
-from planner.engine.core.ownership import is_owned, with_ownership
+from planner.engine.core.hardware.host_ports import physical_port
+from planner.engine.core.running.ownership import is_owned, with_ownership
 from planner.engine.designer.change_request import ChangeRequest
 from planner.engine.designer.planned_changes import ChangeError
 from planner.engine.designer.questions.question import AnswersError

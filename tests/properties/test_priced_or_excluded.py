@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import map_parts, replace_at
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.deal.price_lines import suggested_lines, with_planned_purchases
 from planner.engine.documents.proposal.preparation import prepare, unpriced_purchase_remarks

@@ -12,9 +12,9 @@ from planner.engine.analysis.failures.components import components_of
 from planner.engine.analysis.failures.effects import OUTAGE, RANKS, UNKNOWN, UNNOTICED
 from planner.engine.analysis.failures.vm_outcomes import SharedResults
 from planner.engine.analysis.placement.drain import drain_node
-from planner.engine.core.assumptions import assumed_places, confirm
-from planner.engine.core.guessed_hardware import assumes_client_feeds
+from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.guessed_hardware import assumes_client_feeds
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.chapters.resilience import worst_impact
 from planner.engine.documents.chapters.summary_failures import worst_failures

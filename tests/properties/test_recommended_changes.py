@@ -1,6 +1,6 @@
 """The recommended changes do no harm to a cluster, and leave its design complete."""
 
-from planner.engine.core.standby import dormant_ports
+from planner.engine.core.hardware.standby import dormant_ports
 from planner.engine.recommendation import recommend
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.single_failures import single_failures, unavailable_vms

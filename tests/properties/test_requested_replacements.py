@@ -6,7 +6,7 @@ import pytest
 
 from clusterwright import recommend
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.change_request import REPLACEABLE, ChangeRequest
 from planner.engine.designer.planned_changes import ChangeError

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.core.accepted_findings import subject_state
-from planner.engine.core.value_changes import changes
+from planner.engine.core.editing.accepted_findings import subject_state
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check

@@ -5,11 +5,11 @@ from dataclasses import replace
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.ownership import as_today, with_ownership
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import PartIndex, map_parts
-from planner.engine.core.pending_purchases import as_change
-from planner.engine.core.value_changes import changes
+from planner.engine.core.running.ownership import as_today, with_ownership
+from planner.engine.core.running.pending_purchases import as_change
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.recommendation import recommend
 from planner.engine.recommendation.completion import is_safe_to_save

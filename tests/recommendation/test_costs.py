@@ -6,8 +6,8 @@ from itertools import product
 
 import pytest
 
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.assumptions import assume
 from planner.engine.designer.node_copies import with_node_count
 from planner.engine.designer.quick_start import quick_start

@@ -6,9 +6,9 @@ import pytest
 
 from planner.engine.analysis.placement.live_migration import preferred_link
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change, without_baseline
-from planner.engine.core.link_speeds import link_gbps
+from planner.engine.core.hardware.link_speeds import link_gbps
 from planner.engine.core.paths import change_part, with_value
+from planner.engine.core.running.baseline import start_change, without_baseline
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.change_request import ChangeRequest
 from planner.engine.offers.bill_of_materials import bill_of_materials

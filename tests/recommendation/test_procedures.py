@@ -7,10 +7,10 @@ import pytest
 import clusterwright
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.work import Manual, Reconnect
-from planner.engine.core.assumptions import confirm
-from planner.engine.core.formatting import gib
+from planner.engine.core.editing.assumptions import confirm
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import with_value
-from planner.engine.core.rename_detection import apply_renames
+from planner.engine.core.text.formatting import gib
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.recommendation import recommend
 from planner.engine.recommendation.remedies import CHANGE_KEYS, all_remedies

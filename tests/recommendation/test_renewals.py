@@ -4,8 +4,8 @@ import pytest
 
 from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
-from planner.engine.core.ownership import with_ownership
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.ownership import with_ownership
 from planner.engine.recommendation import recommend
 from tests.recommendation.designs import ENTERED, client_cluster, faults, keys
 from tests.support.clusters import any_cluster, for_any_cluster

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from planner.engine import plan_json, rules
-from planner.engine.core.accepted_findings import move_accepted, subject_state
+from planner.engine.core.editing.accepted_findings import move_accepted, subject_state
 from planner.engine.core.plan import VERSIONS
-from planner.engine.core.subject_labels import field_at, subject_label
+from planner.engine.core.text.subject_labels import field_at, subject_label
 from planner.engine.rules import RULES, Level, check, pack_version
 from planner.engine.rules.base import Problem, Rule
 from planner.engine.rules.facts import facts

@@ -8,10 +8,10 @@ from clusterwright import quick_start
 from planner.engine.analysis.capacity.array_space import array_spaces
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.change_plan.shared_space import shortfalls, space_assumptions
-from planner.engine.core.baseline import start_change, without_baseline
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.paths import with_value
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.running.baseline import start_change, without_baseline
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.planned_changes import replace_array
 from planner.engine.recommendation import recommend

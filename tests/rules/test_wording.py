@@ -2,8 +2,8 @@ import re
 
 import pytest
 
-from planner.engine.core.formatting import join_names, pluralize
-from planner.engine.core.labels import FIELDS, choices
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.text.labels import FIELDS, choices
 from planner.engine.rules import RULES
 
 

@@ -10,10 +10,10 @@ import re
 from pathlib import Path
 from typing import get_args
 
-from planner.engine.core.labels import FIELDS
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import ref_of
 from planner.engine.core.structure import field_annotations, part_of, shape_of
+from planner.engine.core.text.labels import FIELDS
 from planner.engine.schema import Cable
 from planner.engine.schema.field_info import field_infos
 

@@ -5,7 +5,7 @@ from datetime import timedelta
 from functools import cache
 
 from clusterwright import quick_start
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.design import design
 from planner.engine.designer.planned_changes import replace_array, replace_servers, upgrade_windows
 from planner.engine.importers.vms.inventory import Inventory, SourceVm

@@ -16,8 +16,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.engine import plan_json, schema
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part
+from planner.engine.core.running.baseline import start_change
 from planner.models import Hba, Nic, Node, Project, Storage, StorageArray
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.recycle_bin import move_to_recycle_bin

@@ -6,7 +6,7 @@ import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
-from planner.engine.core.renaming import rename_references
+from planner.engine.core.editing.renaming import rename_references
 from planner.engine.plan_json import InvalidPlanError
 from planner.engine.schema import LiveMigration, Quorum
 from planner.models import Plan as PlanRow, SectionDocument

@@ -3,7 +3,7 @@
 import pytest
 
 from planner.engine.analysis.capacity.owned_licenses import divide_licenses, licenses_afterward
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.schema import Vm
 from planner.services.plans.today import is_outdated
 from planner.services.plans.undo import undo_save

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.baseline import start_change
-from planner.engine.core.stored_baseline import starts_from
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.running.stored_baseline import starts_from
 from planner.engine.designer.planned_changes import add_node
 from planner.engine.offers.purchases import purchases
 from planner.engine.recommendation import recommend

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from planner.engine.core.hardware import HardwareModel
+from planner.engine.core.hardware.components import HardwareModel
 from planner.engine.importers.hardware_list import hardware_list
 from planner.engine.importers.table_export import write_table
 from planner.engine.schema import Nic

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.core.vms import split_by_volume
+from planner.engine.core.workload.vms import split_by_volume
 from planner.engine.schema import Vm, VmDisk
 from planner.engine.sizing.vm_volumes import place_vms
 

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.engine.core.ownership import as_today
+from planner.engine.core.running.ownership import as_today
 from planner.engine.schema import Observation
 from tests.support.builders import example
 

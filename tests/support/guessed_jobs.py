@@ -4,9 +4,9 @@ from datetime import date
 from random import Random
 
 import clusterwright
-from planner.engine.core.assumptions import confirm, has_assumed_growth, is_assumed
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.editing.assumptions import confirm, has_assumed_growth, is_assumed
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.proposal.english import headroom, scope
 from planner.engine.documents.proposal.preparation import gather_facts, prepare

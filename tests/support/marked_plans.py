@@ -5,7 +5,7 @@ from dataclasses import is_dataclass, replace
 from typing import Literal, get_args, get_origin
 
 from planner.engine import plan_json
-from planner.engine.core.far_ends import map_far_ends
+from planner.engine.core.hardware.far_ends import map_far_ends
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import field_annotations, is_part_list

@@ -7,9 +7,9 @@ from planner.engine.analysis.connections.cable_counts import cable_kinds
 from planner.engine.analysis.connections.cables import device_at_other_end
 from planner.engine.analysis.connections.port_speeds import port_speed
 from planner.engine.analysis.network_layout.cables import port_groups
-from planner.engine.core.known_hardware.adapters import ONBOARD
-from planner.engine.core.ownership import is_owned, with_ownership
+from planner.engine.core.hardware.known_hardware.adapters import ONBOARD
 from planner.engine.core.paths import part_at
+from planner.engine.core.running.ownership import is_owned, with_ownership
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.connectors import connector
 from planner.engine.offers.omitted_links import omitted_links

@@ -5,8 +5,8 @@ from functools import cache
 
 from django.utils import timezone
 
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.plan_json import fingerprint_of

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.deal import deal

@@ -15,11 +15,11 @@ from zlib import crc32
 from hypothesis import strategies as st
 
 from planner.engine.core.caching import cache_for_process
-from planner.engine.core.closed_dates import calendar_faults
-from planner.engine.core.maintenance_window import window_faults
+from planner.engine.core.dates.closed_dates import calendar_faults
+from planner.engine.core.dates.maintenance_window import window_faults
+from planner.engine.core.editing.renaming import canonical
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import ref_of
-from planner.engine.core.renaming import canonical
 from planner.engine.core.structure import KEYS, field_annotations
 from planner.engine.rules import RULES, Level
 from planner.engine.rules.team_policy import TeamPolicy

@@ -6,7 +6,7 @@ import pytest
 from django.urls import reverse
 from django.utils.html import strip_tags
 
-from planner.engine.core.formatting import storage_size
+from planner.engine.core.text.formatting import storage_size
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.chapters.growth import years
 from planner.engine.documents.proposal.english.pieces import price_name

@@ -3,7 +3,7 @@
 import pytest
 from django.core.exceptions import ValidationError
 
-from planner.engine.core.quantities import ROUND_TRIP
+from planner.engine.core.text.quantities import ROUND_TRIP
 from planner.engine.designer.questions import answer_texts
 from planner.web.proposal import fields
 from planner.web.teams.price_list import PriceForm

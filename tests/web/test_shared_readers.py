@@ -11,13 +11,13 @@ import pytest
 from django.core.exceptions import ValidationError
 
 import planner.web
-from planner.engine.core import quantities
+from planner.engine.core.text import quantities
 from planner.web.proposal.fields import FIELDS
 from planner.web.public_links import PublicLinkForm
 from planner.web.search.views import HardwareForm
 from planner.web.teams.library_forms import DaysForm
 
-READER_MODULES = ("planner.engine.core.quantities", "planner.engine.core.typed_times")
+READER_MODULES = ("planner.engine.core.text.quantities", "planner.engine.core.text.typed_times")
 MEASURE = re.compile(
     r"(?<![a-z])(?:size|memory|capacity|[mgt]i?b|speed|bandwidth|[mg]bit|[mg]bps|duration|latency"
     r"|timeout|interval|ms|seconds|minutes|hours|days|weeks|months|years)(?![a-z])",

@@ -7,7 +7,7 @@ import pytest
 from django.db.models import QuerySet
 
 from planner.engine.change_plan import dated_tasks
-from planner.engine.core.formatting import TIMES, date
+from planner.engine.core.text.formatting import TIMES, date
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.work import work_stages
 from planner.engine.offers.materials import OWNED

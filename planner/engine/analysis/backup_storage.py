@@ -2,9 +2,9 @@
 
 from math import ceil
 
-from planner.engine.core.backup import change_percent, sold_protection, sold_retention
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import GB_PER_GIB
+from planner.engine.core.text.quantities import GB_PER_GIB
+from planner.engine.core.workload.backup import change_percent, sold_protection, sold_retention
 from planner.engine.schema import Vm
 
 REDUCTION = 2  # by compression and deduplication

@@ -6,11 +6,11 @@ from collections.abc import Hashable
 from dataclasses import dataclass, replace
 
 from planner.engine.analysis.new_cluster import upgraded_from
-from planner.engine.core.accepted_findings import move_accepted
 from planner.engine.core.caching import once_per_plan
+from planner.engine.core.editing.accepted_findings import move_accepted
+from planner.engine.core.editing.renaming import rename_all_references
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Connection, Plan, at_least
-from planner.engine.core.renaming import rename_all_references
 from planner.engine.schema import Network, Nic, Node, VirtualSwitch
 
 INTENT_SWITCH_NAME = re.compile(r"(?:Converged|Compute)Switch\((?P<intent>.+)\)", re.IGNORECASE)

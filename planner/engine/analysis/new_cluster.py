@@ -8,13 +8,13 @@ from planner.engine.analysis.capacity.array_space import volumes_by_array
 from planner.engine.analysis.connections.port_numbers import ports_today
 from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.analysis.several_clusters import names_in_use
-from planner.engine.core.baseline import existing_device, renamed_baseline
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.known_hardware.processors import vendor_of
-from planner.engine.core.labels import version_name
+from planner.engine.core.hardware.known_hardware.processors import vendor_of
 from planner.engine.core.paths import Names, parts_at
 from planner.engine.core.plan import VERSIONS, Plan, at_least
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.running.baseline import existing_device, renamed_baseline
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.schema import StorageArray, Volume
 from planner.engine.schema.fields import Version, same_name
 

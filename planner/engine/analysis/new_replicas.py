@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from planner.engine.analysis.recovery import replica_groups, replicated_vms
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import vm_by_name
+from planner.engine.core.workload.vms import vm_by_name
 
 
 def newly_replicated(before: Plan, after: Plan) -> Plan:

@@ -10,12 +10,12 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from planner.engine.core.applications import applications_of
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.quantities import GB_PER_GIB
-from planner.engine.core.vms import vm_by_name
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.quantities import GB_PER_GIB
+from planner.engine.core.workload.applications import applications_of
+from planner.engine.core.workload.vms import vm_by_name
 from planner.engine.schema import RecoveryGroup, Vm
 from planner.engine.schema.fields import Version, same_name
 

@@ -10,7 +10,7 @@ from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.analysis.failures import FailureResult
 from planner.engine.analysis.failures.replicas import serving_arrays, storage_replica_of
 from planner.engine.analysis.plan_field import PlanField
-from planner.engine.core.hosted_arrays import is_hosted
+from planner.engine.core.hardware.hosted_arrays import is_hosted
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
 from planner.engine.schema import StorageArray

@@ -2,7 +2,7 @@
 
 from planner.engine.analysis.quorum.witness_advice import BLOCK_STORAGE
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.schema import TaskEdit, Volume
 
 # Stored plans mark this default by its reason, so the reason must not be reworded.

@@ -6,12 +6,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from statistics import mean
 
 from planner.engine.analysis.placement.model import instance_names
-from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import and_list, gib, pluralize
-from planner.engine.core.name_ranges import list_items, natural_sorted
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import is_average_vm
+from planner.engine.core.text.formatting import and_list, gib, pluralize
+from planner.engine.core.text.name_ranges import list_items, natural_sorted
+from planner.engine.core.workload.vms import is_average_vm
 from planner.engine.schema import Vm
 
 PLURAL_NAME = re.compile(r"(?<!Window)(?<!s)s$")  # "File servers", but not "Windows" or "Access"

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from planner.engine.analysis.network_atc import intents, uses_network_atc
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list
 
 
 @dataclass(frozen=True, slots=True)

@@ -28,11 +28,11 @@ from planner.engine.comparison import Change, changes, compare_findings, new_nam
 from planner.engine.comparison.change_lines import section_of_change
 from planner.engine.comparison.changes import ORDER
 from planner.engine.comparison.findings import FindingsComparison
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.health import without_health
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.health import without_health
 from planner.engine.core.sections import TITLES
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.importers.cluster_report import (
     ClusterReport,
     RemarkKind,

@@ -3,9 +3,9 @@
 from collections.abc import Iterable
 
 from planner.engine.as_built.results import ChangedValue
+from planner.engine.core.editing.rename_detection import LISTS, apply_renames
 from planner.engine.core.paths import copy_value, find_value, names_in
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import LISTS, apply_renames
 
 
 def copy_values(target: Plan, source: Plan, values: Iterable[ChangedValue]) -> Plan:

@@ -28,12 +28,12 @@ from planner.engine.as_built.results import ChangedValue
 from planner.engine.as_built.sentences import place_text, planned_text, value_sentence
 from planner.engine.comparison.change_lines import item_kind, item_name
 from planner.engine.comparison.changes import Change
-from planner.engine.core.formatting import join_names, labelled_values, pluralize, value_text
-from planner.engine.core.host_devices import local_drives
 from planner.engine.core.paths import interleaved_path, names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import member_name
-from planner.engine.core.vms import volumes_of
+from planner.engine.core.text.formatting import join_names, labelled_values, pluralize, value_text
+from planner.engine.core.workload.host_devices import local_drives
+from planner.engine.core.workload.vms import volumes_of
 from planner.engine.importers.cluster_report import Remark, RemarkKind, UnevenValue
 from planner.engine.rules import Level
 from planner.engine.schema import Interface, Nic, Node, Vm

@@ -3,8 +3,8 @@
 from typing import Any
 
 from planner.engine.comparison.change_lines import item_name
-from planner.engine.core.formatting import join_names, value_text
-from planner.engine.core.labels import label, lower_first
+from planner.engine.core.text.formatting import join_names, value_text
+from planner.engine.core.text.labels import label, lower_first
 from planner.engine.schema import Interface
 
 # Sentence templates for the value found on the cluster, by field. The keys ``on`` and ``off`` are

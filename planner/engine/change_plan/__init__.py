@@ -3,6 +3,6 @@
 from planner.engine.change_plan.dating import dated_clusters, dated_tasks
 from planner.engine.change_plan.model import ChangePlan, Task
 from planner.engine.change_plan.planning import change_plan
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.core.dates.project_dates import ProjectDates
 
 __all__ = ["ChangePlan", "ProjectDates", "Task", "change_plan", "dated_clusters", "dated_tasks"]

@@ -9,10 +9,10 @@ from planner.engine.change_plan.routines import ROUTINES, Routine
 from planner.engine.change_plan.starting_point import StartingPoint
 from planner.engine.change_plan.states import Edits, Operation, States, edited, edits_of
 from planner.engine.change_plan.work import Manual, Work
-from planner.engine.core.backup import backup_vm
-from planner.engine.core.baseline import DEVICE_LISTS
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import DEVICE_LISTS
+from planner.engine.core.workload.backup import backup_vm
 
 
 def cluster_name(plan: Plan) -> str:

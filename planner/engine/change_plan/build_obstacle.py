@@ -4,8 +4,8 @@ from planner.engine.change_plan.kept_hosts.obstacles import obstacles
 from planner.engine.change_plan.kept_hosts.turns import planned_turns
 from planner.engine.change_plan.planning import change_plan
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
 
 VALID_BUT_REFUSED = "The design is valid, but the migration cannot be done as planned."
 

@@ -40,15 +40,15 @@ from planner.engine.change_plan.work import (
     Validate,
     VisitNode,
 )
-from planner.engine.core.assumptions import assumed_fields, is_assumed
-from planner.engine.core.formatting import and_list, gbps, gib, join_names, pluralize
+from planner.engine.core.editing.assumptions import assumed_fields, is_assumed
 from planner.engine.core.grouping import by_key
-from planner.engine.core.known_hardware.nodes import unlisted_processor_note
-from planner.engine.core.labels import version_name
+from planner.engine.core.hardware.known_hardware.nodes import unlisted_processor_note
+from planner.engine.core.hardware.rooms import rooms_of
 from planner.engine.core.paths import parts_at
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import rooms_of
-from planner.engine.core.vms import MIN_VM_VERSION, has_shared_disk
+from planner.engine.core.text.formatting import and_list, gbps, gib, join_names, pluralize
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.vms import MIN_VM_VERSION, has_shared_disk
 from planner.engine.schema.fields import Version
 
 ALL_VMS = "Get-VM -ComputerName (Get-ClusterNode).Name"

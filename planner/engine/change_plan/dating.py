@@ -8,9 +8,9 @@ from planner.engine.change_plan.model import ChangePlan
 from planner.engine.change_plan.planning import change_plan
 from planner.engine.change_plan.windows import dated
 from planner.engine.core.caching import once_per_plan
+from planner.engine.core.dates.project_dates import ProjectDates, RecordedWork
+from planner.engine.core.dates.working_days import DAY
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates, RecordedWork
-from planner.engine.core.working_days import DAY
 from planner.engine.schema.work import FIRST_WINDOW
 
 MAX_CACHED_DATES = 4  # for each plan

@@ -6,10 +6,10 @@ from typing import Literal
 
 from planner.engine.change_plan.model import ChangePlan
 from planner.engine.change_plan.work import UpgradeWindows
-from planner.engine.core.formatting import date, pluralize
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import SUPPORT
+from planner.engine.core.dates.lifecycle import SUPPORT
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import date, pluralize
+from planner.engine.core.text.labels import version_name
 from planner.engine.schema.fields import Version
 from planner.engine.vm_moves.choices import subscription_end
 

@@ -4,11 +4,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, is_dataclass
 from typing import Any
 
-from planner.engine.core.formatting import value_text
-from planner.engine.core.labels import label, lower_first
 from planner.engine.core.paths import Names, is_within, item_names_in, owner_class, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import KEYS, UNSET, shape_of
+from planner.engine.core.text.formatting import value_text
+from planner.engine.core.text.labels import label, lower_first
 from planner.engine.schema.field_info import FieldInfo, field_infos
 
 

@@ -11,10 +11,10 @@ from planner.engine.analysis.waves import is_domain_controller
 from planner.engine.change_plan.kept_hosts.work import EnableCompatibility
 from planner.engine.change_plan.model import ChangePlan, DomainOutage, Task
 from planner.engine.change_plan.work import AddTemporaryController
-from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import migrated_rows
+from planner.engine.core.workload.vm_origins import migrated_rows
 from planner.engine.rules.checks.identity.directory import directory_starts_without_cluster
 
 IN_TURNS = ("update_vm_versions", "change_settings")  # The VMs need not be off at the same time.

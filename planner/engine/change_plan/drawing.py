@@ -3,9 +3,9 @@
 from dataclasses import replace
 
 from planner.engine.change_plan.model import Task
-from planner.engine.core.baseline import DEVICE_LISTS, devices
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import DEVICE_LISTS, devices
 from planner.engine.diagrams.cluster.maintenance import maintenance_state
 from planner.engine.diagrams.cluster.options import DrawingOptions, Pin
 

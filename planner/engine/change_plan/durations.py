@@ -27,12 +27,12 @@ from planner.engine.change_plan.replication import SetUpReplica
 from planner.engine.change_plan.routines import MoveDomain, Routine, SetUpBackup
 from planner.engine.change_plan.upgrade_methods import teams_to_remove
 from planner.engine.change_plan.vm_files import recreated_volumes, vm_volumes
-from planner.engine.core.backup import protection_of, sells_backup
-from planner.engine.core.kept_hosts import needs_boot_drives
-from planner.engine.core.ownership import added_cards, added_memory_gib
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import migrated_rows
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.running.kept_hosts import needs_boot_drives
+from planner.engine.core.running.ownership import added_cards, added_memory_gib
+from planner.engine.core.workload.backup import protection_of, sells_backup
+from planner.engine.core.workload.vm_origins import migrated_rows
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.vm_moves.choices import choices_of
 
 MINUTES = {

@@ -8,12 +8,12 @@ from planner.engine.analysis.placement.drain import Drain
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.plan_field import PlanField
 from planner.engine.change_plan.model import Downtime
-from planner.engine.core.formatting import and_list, join_names
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import label, lower_first
 from planner.engine.core.paths import item_names_in
 from planner.engine.core.plan import Plan
-from planner.engine.core.subject_labels import field_at, subject_label
+from planner.engine.core.text.formatting import and_list, join_names
+from planner.engine.core.text.labels import label, lower_first
+from planner.engine.core.text.subject_labels import field_at, subject_label
 
 
 @dataclass(frozen=True)

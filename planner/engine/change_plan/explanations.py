@@ -36,9 +36,9 @@ from planner.engine.change_plan.work import (
     VisitNode,
     Work,
 )
-from planner.engine.core.formatting import and_list
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 
 ANY_NODE = "another node"
 DRAINS = ("visit_node", "remove_node", "upgrade_windows")

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.connections.storage_paths import storage_ports
 from planner.engine.analysis.connections.switch_links import switch_links
-from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 
 
 def iscsi_obstacle(today: Plan, target: Plan) -> str:

@@ -12,9 +12,9 @@ from hashlib import sha256
 from planner.engine.change_plan import work as kinds
 from planner.engine.change_plan.lun_replacement import replacement_lun
 from planner.engine.change_plan.model import Task
-from planner.engine.core.device_ids import new_ids, running_ids
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.device_ids import new_ids, running_ids
 from planner.engine.schema import OwnTask
 
 RENAME = "rename"

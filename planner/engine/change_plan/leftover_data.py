@@ -10,8 +10,8 @@ from planner.engine.change_plan.model import ChangePlan, Confirmation
 from planner.engine.change_plan.new_cluster.moves import has_guessed_placement
 from planner.engine.change_plan.repairs import prepared_cluster
 from planner.engine.change_plan.work import RetireCluster
-from planner.engine.core.formatting import gib, join_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib, join_names
 from planner.engine.schema import Volume
 
 # Smaller differences come from rounded sizes, metadata and a few ISO files.

@@ -8,8 +8,8 @@ from planner.engine.analysis.failures.volume_state import array_of_volume
 from planner.engine.analysis.quorum.witness_advice import BLOCK_STORAGE
 from planner.engine.change_plan.vm_files import reformatted_volumes
 from planner.engine.change_plan.work import MoveStorage, VolumeChange, Work
-from planner.engine.core.formatting import gib
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib
 from planner.engine.schema import Volume
 from planner.engine.schema.fields import same_name
 

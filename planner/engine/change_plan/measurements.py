@@ -8,9 +8,9 @@ from planner.engine.analysis.capacity.array_space import (
     available_gib,
 )
 from planner.engine.analysis.capacity.volume_space import volume_spaces
-from planner.engine.core.baseline import existing_device
 from planner.engine.core.paths import change_part, path
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import existing_device
 from planner.engine.schema import Node
 
 

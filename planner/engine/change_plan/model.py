@@ -25,8 +25,8 @@ from planner.engine.change_plan.timetable import Timetable
 from planner.engine.change_plan.work import (
     Prepare,
 )
-from planner.engine.core.formatting import and_list, gib, hours, pluralize
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.text.formatting import and_list, gib, hours, pluralize
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.rules.report import Finding
 from planner.engine.schema import Network
 

@@ -9,9 +9,9 @@ from planner.engine.change_plan.lun_replacement import lun_shortfall, replacemen
 from planner.engine.change_plan.node_effects import overfills_pool
 from planner.engine.change_plan.vm_files import immovable_vms
 from planner.engine.change_plan.work import MoveStorage
-from planner.engine.core.formatting import join_names
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names
 
 
 def move_effect(today: Plan, cluster: Plan, work: MoveStorage) -> Effect:

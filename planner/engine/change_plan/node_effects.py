@@ -22,10 +22,10 @@ from planner.engine.change_plan.effect import Effect, stopping, undecided
 from planner.engine.change_plan.node_operations import local_vms
 from planner.engine.change_plan.states import Edits, edited
 from planner.engine.change_plan.storage_operations import has_witness
-from planner.engine.core.formatting import gib, join_names, pluralize
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.vms import total_load
+from planner.engine.core.text.formatting import gib, join_names, pluralize
+from planner.engine.core.workload.vms import total_load
 
 UNKNOWN_PROCESSORS = "It is not known whether the other nodes' processors can take running VMs."
 

@@ -26,10 +26,10 @@ from planner.engine.change_plan.work import (
     UpgradeWindows,
     VisitNode,
 )
-from planner.engine.core.added_parts import new_gpus
-from planner.engine.core.hosted_arrays import storage_vms
+from planner.engine.core.hardware.hosted_arrays import storage_vms
 from planner.engine.core.paths import Names, find_item
 from planner.engine.core.plan import VERSIONS, Plan, at_least
+from planner.engine.core.running.added_parts import new_gpus
 from planner.engine.schema import Node, StorageArray
 from planner.engine.schema.fields import Version
 

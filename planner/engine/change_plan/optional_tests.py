@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from planner.engine.analysis.spare_lun import is_usual_omission
 from planner.engine.change_plan.work import FullValidation, Validate, Work
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.formatting import and_list
 
 SWITCH_TEST = "validate.switches"
 STORAGE_TEST = "validate.storage"

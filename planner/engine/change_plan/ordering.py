@@ -5,7 +5,7 @@ from heapq import heappop, heappush
 from planner.engine.change_plan.simulation import Simulation
 from planner.engine.change_plan.states import Done, Operation
 from planner.engine.change_plan.urgent_work import is_urgent
-from planner.engine.core.vms import total_load
+from planner.engine.core.workload.vms import total_load
 
 ALWAYS_SEARCHED = 6  # operations, for which the search always runs to its end
 SEARCH_EFFORT = 20_000  # simulations times the size of the cluster, for any more operations

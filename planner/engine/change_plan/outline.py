@@ -11,10 +11,10 @@ from planner.engine.change_plan.keys import whole_task_key
 from planner.engine.change_plan.own_order import rearranged
 from planner.engine.change_plan.planning import change_plan
 from planner.engine.change_plan.routines import ExpandArray
-from planner.engine.core.baseline import devices, renamed_baseline
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.device_ids import DevicePath, device_ids
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import devices, renamed_baseline
+from planner.engine.core.running.device_ids import DevicePath, device_ids
 from planner.engine.schema import OwnWork
 
 

@@ -13,8 +13,8 @@ from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.change_plan.guesses.headroom import with_headroom
 from planner.engine.change_plan.model import Downtime
 from planner.engine.change_plan.unused_edits import own_work_warnings, unknown_keys
-from planner.engine.core.formatting import date
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import date
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.purchases import Purchase, purchases
 from planner.engine.plan_json import InvalidPlanError, PlanError

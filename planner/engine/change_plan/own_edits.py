@@ -19,9 +19,9 @@ from planner.engine.change_plan.optional_tests import (
 )
 from planner.engine.change_plan.task_list import TaskList
 from planner.engine.change_plan.work import Own, Validate
-from planner.engine.core.formatting import shortened
 from planner.engine.core.grouping import by_key
-from planner.engine.core.typed_lists import list_items
+from planner.engine.core.text.formatting import shortened
+from planner.engine.core.text.typed_lists import list_items
 from planner.engine.schema import OwnTask, OwnWork, TaskEdit
 from planner.engine.schema.work import StatedDowntime
 

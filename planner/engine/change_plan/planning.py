@@ -49,11 +49,11 @@ from planner.engine.change_plan.validation import final_validation, full_validat
 from planner.engine.change_plan.vmm import vmm_confirmations
 from planner.engine.change_plan.windows import dated
 from planner.engine.change_plan.work import Manual, Prepare
-from planner.engine.core.baseline import without_baseline
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
-from planner.engine.core.health import without_health
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import without_baseline
+from planner.engine.core.running.health import without_health
+from planner.engine.core.text.formatting import join_names
 from planner.engine.offers.purchases import purchases
 
 

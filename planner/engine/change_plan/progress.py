@@ -7,7 +7,7 @@ from itertools import pairwise
 from planner.engine.change_plan.task import Task
 from planner.engine.change_plan.window_groups import Group
 from planner.engine.change_plan.work_clock import MINUTE, Span
-from planner.engine.core.project_dates import FinishedTask, Underway
+from planner.engine.core.dates.project_dates import FinishedTask, Underway
 
 ANY_TIME = datetime.combine(date.min, time.min)
 

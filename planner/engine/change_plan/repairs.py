@@ -10,15 +10,15 @@ from planner.engine.change_plan.task_list import TaskList
 from planner.engine.change_plan.wording import describe
 from planner.engine.change_plan.work import Repair
 from planner.engine.core.grouping import by_key
-from planner.engine.core.health import (
+from planner.engine.core.paths import is_within, path
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.health import (
     describe_fault,
     faults_preventing_drain,
     serious_faults,
     summarize_faults,
 )
-from planner.engine.core.lasting_faults import subject_after
-from planner.engine.core.paths import is_within, path
-from planner.engine.core.plan import Plan
+from planner.engine.core.running.lasting_faults import subject_after
 from planner.engine.schema import Observation
 from planner.engine.schema.health import FaultKind
 

@@ -8,8 +8,8 @@ from planner.engine.analysis.recovery import HOUR, YEAR, duration, first_copy_ho
 from planner.engine.change_plan.model import Confirmation
 from planner.engine.change_plan.routines import Changes, Routine
 from planner.engine.change_plan.states import edited, edits_of
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names, pluralize
 
 REPLICA_KINDS = ("set_up_replica", "add_replica_broker")
 ASK_RECOVERY_SITE = (

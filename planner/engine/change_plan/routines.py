@@ -10,9 +10,9 @@ from typing import ClassVar
 
 from planner.engine.change_plan.differences import Difference
 from planner.engine.change_plan.work import Manual
-from planner.engine.core.formatting import join_names, pluralize, storage_size
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names, pluralize, storage_size
 
 Changes = Sequence[Difference]
 LIVE_SETTINGS = (

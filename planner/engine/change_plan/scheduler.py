@@ -17,11 +17,16 @@ from planner.engine.change_plan.window_groups import (
     window_groups,
 )
 from planner.engine.change_plan.work_clock import MINUTE, Span, WorkClock
+from planner.engine.core.dates.maintenance_window import (
+    WEEKDAYS,
+    is_open,
+    next_window,
+    window_faults,
+)
+from planner.engine.core.dates.project_dates import ProjectDates
+from planner.engine.core.dates.working_days import DAY, SATURDAY, WorkingDays
 from planner.engine.core.grouping import by_key
-from planner.engine.core.maintenance_window import WEEKDAYS, is_open, next_window, window_faults
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
-from planner.engine.core.working_days import DAY, SATURDAY, WorkingDays
 from planner.engine.schema import MaintenanceWindow
 from planner.engine.schema.work import FIRST_WINDOW
 

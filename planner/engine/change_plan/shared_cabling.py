@@ -8,10 +8,10 @@ from planner.engine.change_plan.live_paths import inferences
 from planner.engine.change_plan.states import Edits, edited
 from planner.engine.change_plan.storage_effects import unplugging_effect
 from planner.engine.change_plan.work import ArrayPortChange, CableArray
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 
 
 def shared_cabling(today: Plan, target: Plan) -> Iterator[CableArray]:

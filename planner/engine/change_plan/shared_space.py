@@ -13,10 +13,10 @@ from planner.engine.analysis.capacity.array_space import (
 )
 from planner.engine.analysis.capacity.storage_need import interim_sizes
 from planner.engine.analysis.failures.volume_state import array_of_volume
-from planner.engine.core.formatting import gib
-from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib
+from planner.engine.core.text.name_series import next_name
 from planner.engine.schema import Volume
 
 TEST_VOLUME_GIB = 64  # for the test VM and its ISO file

@@ -33,11 +33,11 @@ from planner.engine.change_plan.work import (
     VisitNode,
     Work,
 )
-from planner.engine.core.formatting import join_names
-from planner.engine.core.hosted_arrays import hosted_arrays
-from planner.engine.core.labels import version_name
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import has_shared_disk, virtual_nics_by_switch
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.vms import has_shared_disk, virtual_nics_by_switch
 
 SHORT_SHUTDOWNS = "Each VM is off for a few minutes. They can take turns."
 NO_PROCEDURE = Effect("unknown", "This plan has no procedure for these changes.")

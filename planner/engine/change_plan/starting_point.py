@@ -5,18 +5,18 @@ from dataclasses import dataclass, replace
 
 from planner.engine.change_plan.differences import Difference
 from planner.engine.change_plan.upgrade_methods import reinstallation_reasons
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import (
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.rename_detection import apply_renames, find_renames
+from planner.engine.core.paths import Names, find_item, map_parts, part_at, parts_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import (
     DEVICE_LISTS,
     devices,
     existing_device,
     renamed_baseline,
     with_baseline,
 )
-from planner.engine.core.health import without_health
-from planner.engine.core.paths import Names, find_item, map_parts, part_at, parts_at
-from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import apply_renames, find_renames
+from planner.engine.core.running.health import without_health
 from planner.engine.schema import Node
 
 RENAMABLE_LISTS = (("sites",), ("virtual_switches",), ("storage", "volumes"), ("vms",))

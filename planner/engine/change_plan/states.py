@@ -7,9 +7,9 @@ from typing import Any
 from planner.engine.change_plan.differences import Difference, differences
 from planner.engine.change_plan.live_paths import inferences
 from planner.engine.change_plan.work import Work
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.paths import Names
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
 from planner.engine.schema import NicTeam, Node, VirtualSwitch
 
 Edits = Mapping[Names, Any]  # new values by path, where None removes a list item

@@ -10,9 +10,9 @@ from planner.engine.change_plan.live_paths import Inference, live_ports
 from planner.engine.change_plan.states import States, edited
 from planner.engine.change_plan.work import ArrayPortChange, CableArray
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
 from planner.engine.core.paths import find_item, path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.schema import StorageArray, Volume
 
 

@@ -36,11 +36,11 @@ from planner.engine.change_plan.work import (
     VolumeChange,
 )
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import guessed_volumes
+from planner.engine.core.hardware.witness import is_useless, wants_temporary_witness
 from planner.engine.core.paths import Names, find_item
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import disks_by_volume
-from planner.engine.core.witness import is_useless, wants_temporary_witness
+from planner.engine.core.running.guessed_hardware import guessed_volumes
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.schema import Volume
 
 ARRAYS = ("storage", "arrays")

@@ -15,8 +15,8 @@ from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.optional_tests import OptionalTest
 from planner.engine.change_plan.timetable import AS_SOON_AS_POSSIBLE, date_range, days_between
 from planner.engine.change_plan.work import AddNode, Kind, Own, RetireCluster, VisitNode, Work
-from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.schema.work import Neighbor
 
 Downtime = Literal["none", "some", "all", "unknown"]

@@ -3,9 +3,9 @@
 import datetime
 from dataclasses import dataclass
 
-from planner.engine.core.formatting import and_list, clock_time, date, hours
-from planner.engine.core.maintenance_window import WEEKDAYS, weekday_numbers
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.core.dates.maintenance_window import WEEKDAYS, weekday_numbers
+from planner.engine.core.dates.project_dates import ProjectDates
+from planner.engine.core.text.formatting import and_list, clock_time, date, hours
 from planner.engine.schema import MaintenanceWindow
 
 USABLE_SHARE = 0.75  # of a window, whose rest stays free for a rollback

@@ -6,8 +6,8 @@ from planner.engine.analysis.capacity.memory import node_memory
 from planner.engine.change_plan.live_paths import inferences
 from planner.engine.change_plan.model import Confirmation, Task, task_numbers
 from planner.engine.change_plan.work import VisitNode
-from planner.engine.core.formatting import gib
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib
 
 
 def drain_assumptions(today: Plan) -> Iterator[Confirmation]:

@@ -8,7 +8,7 @@ from planner.engine.change_plan.model import ChangePlan, Task
 from planner.engine.change_plan.new_cluster.wave_warnings import migrated_plan, wave_warnings
 from planner.engine.change_plan.timetable import Timetable
 from planner.engine.change_plan.window_groups import are_kept_together
-from planner.engine.core.formatting import join_names
+from planner.engine.core.text.formatting import join_names
 from planner.engine.schema import FixedWave, OwnTask, OwnWork, TaskEdit
 
 

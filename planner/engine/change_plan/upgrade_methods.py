@@ -1,10 +1,10 @@
 """Decides which nodes can be upgraded in place, following Microsoft's upgrade paths."""
 
-from planner.engine.core.baseline import existing_device
-from planner.engine.core.formatting import choice
-from planner.engine.core.labels import version_name
 from planner.engine.core.paths import path
 from planner.engine.core.plan import VERSIONS, Plan, at_least
+from planner.engine.core.running.baseline import existing_device
+from planner.engine.core.text.formatting import choice
+from planner.engine.core.text.labels import version_name
 from planner.engine.schema import NicTeam, Node
 from planner.engine.schema.work import UpgradeMethod
 

@@ -4,8 +4,8 @@ from collections.abc import Iterable
 
 from planner.engine.change_plan.model import ChangePlan, Task, task_numbers
 from planner.engine.change_plan.work import UpgradeWindows
-from planner.engine.core.formatting import and_list
-from planner.engine.core.labels import version_name
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import version_name
 from planner.engine.schema.fields import Version
 
 

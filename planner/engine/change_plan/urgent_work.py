@@ -4,10 +4,10 @@ from planner.engine.analysis.capacity.array_space import volumes_by_array
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.change_plan.states import Operation, States
 from planner.engine.change_plan.work import ExtendVolumes, SetWitness
-from planner.engine.core.added_parts import increase
-from planner.engine.core.hosted_arrays import hosted_arrays
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays
+from planner.engine.core.hardware.witness import is_useless
 from planner.engine.core.plan import Plan
-from planner.engine.core.witness import is_useless
+from planner.engine.core.running.added_parts import increase
 from planner.engine.rules.checks.storage.space import nearly_full_volumes
 
 URGENT = "This comes first, because a volume is running out of space and nothing has to be bought."

@@ -9,7 +9,7 @@ from planner.engine.change_plan.new_cluster.copying import data_gib
 from planner.engine.change_plan.work import DiskMove, Manual, VolumeChange
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import has_shared_disk
+from planner.engine.core.workload.vms import has_shared_disk
 from planner.engine.schema import Volume
 
 FIXED_AT_CREATION = (

@@ -3,10 +3,10 @@
 from planner.engine.analysis.placement.model import instance_names
 from planner.engine.change_plan.work import UpdateVmVersions
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.guest_os import parse_guest_os
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.unread_nodes import unread_nodes
-from planner.engine.core.vms import is_outdated
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.workload.guest_os import parse_guest_os
+from planner.engine.core.workload.vms import is_outdated
 from planner.engine.schema.fields import Version
 
 MIN_DYNAMIC_MODE_VERSION = 10.0  # for dynamic processor compatibility (fact CPU-11)

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from planner.engine.change_plan.model import ChangePlan, Confirmation
-from planner.engine.core.labels import version_name
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import version_name
 
 
 def uses_vmm(plan: Plan) -> bool:

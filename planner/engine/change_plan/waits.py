@@ -7,8 +7,8 @@ from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.change_plan.kept_hosts.work import EnableCompatibility, ReuseHost
 from planner.engine.change_plan.model import ChangePlan, Task, task_numbers
 from planner.engine.change_plan.work import RemoveNode, RetireHosts
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.grouping import by_key
+from planner.engine.core.text.formatting import pluralize
 
 
 @dataclass(frozen=True, slots=True)

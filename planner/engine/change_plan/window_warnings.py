@@ -7,7 +7,7 @@ from math import ceil
 from planner.engine.change_plan.model import Task, task_numbers
 from planner.engine.change_plan.window_groups import Group, are_kept_together
 from planner.engine.change_plan.work_clock import Span
-from planner.engine.core.formatting import hours
+from planner.engine.core.text.formatting import hours
 
 MAX_MIXED_DAYS = 28
 MAX_LISTED_TASKS = 4

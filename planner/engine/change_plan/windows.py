@@ -12,9 +12,9 @@ from planner.engine.change_plan.timetable import Period, Timetable
 from planner.engine.change_plan.window_groups import Group
 from planner.engine.change_plan.window_warnings import window_warnings
 from planner.engine.change_plan.work_clock import MINUTE, Span
+from planner.engine.core.dates.project_dates import ProjectDates
+from planner.engine.core.dates.working_days import WorkingDays, working_days
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
-from planner.engine.core.working_days import WorkingDays, working_days
 
 ANY_MONDAY = date(2001, 1, 1)  # Without any date, only the distances matter.
 

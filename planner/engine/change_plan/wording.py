@@ -13,11 +13,11 @@ from planner.engine.change_plan.differences import Difference
 from planner.engine.change_plan.operations import COMPATIBILITY_MODE
 from planner.engine.change_plan.routines import Routine
 from planner.engine.change_plan.vm_versions import has_dynamic_mode
-from planner.engine.core.formatting import and_list, gib, join_names, pluralize, rough_size
-from planner.engine.core.health import summarize_faults
-from planner.engine.core.labels import label, lower_first, version_name
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import MIN_VM_VERSION
+from planner.engine.core.running.health import summarize_faults
+from planner.engine.core.text.formatting import and_list, gib, join_names, pluralize, rough_size
+from planner.engine.core.text.labels import label, lower_first, version_name
+from planner.engine.core.workload.vms import MIN_VM_VERSION
 from planner.engine.schema import Hba, Nic
 
 WITNESSES = {

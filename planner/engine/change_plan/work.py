@@ -4,9 +4,9 @@ from dataclasses import dataclass
 from typing import ClassVar, Literal, NamedTuple
 
 from planner.engine.change_plan.differences import Difference, differences
-from planner.engine.core.added_parts import new_gpus
-from planner.engine.core.host_ports import ports
+from planner.engine.core.hardware.host_ports import ports
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import new_gpus
 from planner.engine.schema import (
     ArrayPort,
     Drive,

@@ -3,8 +3,8 @@
 from datetime import date, datetime, time, timedelta
 from typing import NamedTuple
 
-from planner.engine.core.maintenance_window import next_window
-from planner.engine.core.working_days import DAY, WorkingDays
+from planner.engine.core.dates.maintenance_window import next_window
+from planner.engine.core.dates.working_days import DAY, WorkingDays
 from planner.engine.schema import MaintenanceWindow
 
 OPENING_TIME, CLOSING_TIME = time(9), time(17)

@@ -13,8 +13,8 @@ from planner.engine.change_plan.keys import is_repair_key
 from planner.engine.change_plan.node_operations import DERIVED_FIELDS
 from planner.engine.change_plan.outline import Outline, TaskOutline
 from planner.engine.change_plan.work import CableArray
-from planner.engine.core.device_ids import DevicePath, with_ids
 from planner.engine.core.grouping import by_key
+from planner.engine.core.running.device_ids import DevicePath, with_ids
 
 # The steps of a build that set up all parts of a kind at once
 BUILD_STEPS = {

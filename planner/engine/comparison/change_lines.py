@@ -6,13 +6,13 @@ from typing import Any
 
 from planner.engine.comparison.changes import ORDER, Change
 from planner.engine.core import sections
-from planner.engine.core.formatting import labelled_value, labelled_values, value_text
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import label, lower_first
-from planner.engine.core.name_ranges import abbreviate_names
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import field_annotations, list_fields, member_name
-from planner.engine.core.subject_labels import subject_label
+from planner.engine.core.text.formatting import labelled_value, labelled_values, value_text
+from planner.engine.core.text.labels import label, lower_first
+from planner.engine.core.text.name_ranges import abbreviate_names
+from planner.engine.core.text.subject_labels import subject_label
 from planner.engine.importers.vms.inventory import PLAIN_LIST
 from planner.engine.rules import RULES
 from planner.engine.schema import (

@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator, Mapping, Set
 from dataclasses import dataclass
 from typing import Any
 
+from planner.engine.core.editing.rename_detection import LISTS, apply_renames
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import interleaved_path, part_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import LISTS, apply_renames
 from planner.engine.core.structure import field_annotations, key_fields, part_of
 from planner.engine.schema import MigrationChoices, VmSource
 

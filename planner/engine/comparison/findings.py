@@ -10,10 +10,10 @@ from itertools import pairwise
 from typing import Any
 
 from planner.engine.comparison.change_lines import short_names
+from planner.engine.core.editing.rename_detection import LISTS
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import names_in, part_at, path
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import LISTS
 from planner.engine.rules import Finding, Level, Report, Rule
 from planner.engine.rules.finding_order import order_by_cause
 

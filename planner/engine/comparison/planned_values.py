@@ -5,11 +5,11 @@ from dataclasses import replace
 from planner.engine.comparison.change_lines import change_lines
 from planner.engine.comparison.changed_values import ChangedValue, changed_value
 from planner.engine.comparison.changes import Change, ChangeLocation, changes
-from planner.engine.core.baseline import DEVICE_LISTS, existing_device, renamed_baseline
 from planner.engine.core.paths import part_at, replace_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.purchase_marks import MARK_FIELDS
-from planner.engine.core.stored_baseline import cluster_description
+from planner.engine.core.running.baseline import DEVICE_LISTS, existing_device, renamed_baseline
+from planner.engine.core.running.purchase_marks import MARK_FIELDS
+from planner.engine.core.running.stored_baseline import cluster_description
 
 
 def planned_values(plan: Plan) -> list[ChangedValue]:

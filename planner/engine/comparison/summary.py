@@ -11,12 +11,12 @@ from planner.engine.comparison.change_lines import (
     short_names,
 )
 from planner.engine.comparison.changes import ORDER, changes
-from planner.engine.core.assumptions import assumed_places
-from planner.engine.core.formatting import NOT_DECIDED, UNDECIDED, join_names
-from planner.engine.core.labels import label, lower_first
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.core.paths import names_in, owner_class
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import NOT_DECIDED, UNDECIDED, join_names
+from planner.engine.core.text.labels import label, lower_first
+from planner.engine.core.text.name_ranges import natural_sorted
 
 PHRASES = 4  # changes that are spelled out; the rest are only counted
 LONGEST_VALUE = 60

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.engine.core.formatting import join_names, percent, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names, percent, pluralize
 from planner.engine.schema import Vm
 
 

@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from planner.engine.core.public_holidays import region_names
+from planner.engine.core.dates.public_holidays import region_names
 
 
 class Country(NamedTuple):

@@ -5,9 +5,9 @@ from functools import cache, cached_property
 from types import UnionType
 from typing import Any, Union, get_args, get_origin
 
-from planner.engine.core.labels import field_info
 from planner.engine.core.references import ref_of
 from planner.engine.core.structure import field_annotations, part_of
+from planner.engine.core.text.labels import field_info
 from planner.engine.schema import DynamicMemory, VmSource
 from planner.engine.schema.fields import Ref
 

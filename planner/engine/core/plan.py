@@ -8,9 +8,9 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any, ClassVar, Literal, NamedTuple
 
-from planner.engine.core.array_types import PortTargets
+from planner.engine.core.hardware.array_types import PortTargets
+from planner.engine.core.hardware.standby import dormant_ports
 from planner.engine.core.paths import path
-from planner.engine.core.standby import dormant_ports
 from planner.engine.schema import (
     AcceptedFinding,
     Assumption,

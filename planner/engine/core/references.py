@@ -15,8 +15,8 @@ from types import UnionType
 from typing import Annotated, Any, Union, get_args, get_origin
 
 from planner.engine.core.caching import cache_for_process
-from planner.engine.core.closed_dates import calendar_faults
-from planner.engine.core.maintenance_window import window_faults
+from planner.engine.core.dates.closed_dates import calendar_faults
+from planner.engine.core.dates.maintenance_window import window_faults
 from planner.engine.core.paths import Position
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import KEYS, UNSET, field_annotations, key_fields, part_of

@@ -6,15 +6,15 @@ Written to the change alone, such a fact would differ from Today, and become a t
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from planner.engine.core.assumptions import assumed_places, confirm
-from planner.engine.core.baseline import Device, existing_device, renamed_baseline
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.ownership import added_processors, with_ownership
+from planner.engine.core.editing.assumptions import assumed_places, confirm
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import Names, change_part, field_path, find_value, names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import ref_of, reference_faults
+from planner.engine.core.running.baseline import Device, existing_device, renamed_baseline
+from planner.engine.core.running.ownership import added_processors, with_ownership
 from planner.engine.core.structure import UNSET, field_annotations
-from planner.engine.core.value_changes import changes
 from planner.engine.rules import check
 from planner.engine.schema import Node
 from planner.engine.schema.field_info import field_infos

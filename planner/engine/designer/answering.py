@@ -9,24 +9,24 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
-from planner.engine.core.assumptions import (
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.editing.assumptions import (
     assumed_places,
     confirm,
     follow_assumed,
     is_assumed,
     without_garbled_assumptions,
 )
-from planner.engine.core.baseline import start_change
-from planner.engine.core.caching import once_per_plan
-from planner.engine.core.derived_values import default_title
-from planner.engine.core.device_origins import recorded_kinds, with_origins_recorded
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.editing.derived_values import default_title
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import path, values_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.purchase_marking import with_purchases_marked
-from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.running.device_origins import recorded_kinds, with_origins_recorded
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.running.purchase_marking import with_purchases_marked
 from planner.engine.core.structure import UNSET
-from planner.engine.core.value_changes import changes
 from planner.engine.designer.assumptions import (
     assume_changes,
     assume_fields,

@@ -11,12 +11,12 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.core.assumptions import assumed_fields, confirm, is_assumed, reason_key
+from planner.engine.core.editing.assumptions import assumed_fields, confirm, is_assumed, reason_key
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import Names, find_value, map_parts, path, pattern_of, values_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import shape_of
-from planner.engine.core.value_changes import changes
 from planner.engine.designer.decision_reasons import DECISION_TEXTS, DECISIONS
 from planner.engine.designer.reasons import EXAMPLE_SUBNET, REASONS, Reason
 from planner.engine.schema import Assumption

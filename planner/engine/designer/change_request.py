@@ -9,9 +9,9 @@ from typing import cast
 from planner.engine.analysis.network_layout.proposed_addresses import without_new_conflicts
 from planner.engine.analysis.new_cluster import array_port_clashes, is_new_cluster, kept_arrays
 from planner.engine.core.faults import ArgumentError, check_choice
-from planner.engine.core.formatting import and_list, pluralize
-from planner.engine.core.labels import version_name
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.text.formatting import and_list, pluralize
+from planner.engine.core.text.labels import version_name
 from planner.engine.designer import planned_changes
 from planner.engine.designer.new_servers import with_usual_node_count
 from planner.engine.designer.planned_changes import ChangeError

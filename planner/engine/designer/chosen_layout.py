@@ -15,7 +15,7 @@ from planner.engine.analysis.network_layout.cables import (
     port_groups,
 )
 from planner.engine.analysis.network_layout.requirements import storage_kind
-from planner.engine.core.array_types import uses_single_subnet
+from planner.engine.core.hardware.array_types import uses_single_subnet
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.designer.edit import Edit

@@ -2,7 +2,7 @@
 
 from dataclasses import asdict, dataclass, replace
 
-from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
 from planner.engine.designer.answering import answers_of, first_design, is_bare

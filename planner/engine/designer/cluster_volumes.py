@@ -16,13 +16,13 @@ from planner.engine.analysis.new_cluster import (
     is_new_cluster,
     kept_arrays,
 )
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import renamed_baseline
-from planner.engine.core.derived_values import default_vm_path
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.derived_values import default_vm_path
+from planner.engine.core.editing.renaming import rename_all_references
 from planner.engine.core.paths import replace_at, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import rename_all_references
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.running.baseline import renamed_baseline
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.designer.assumptions import with_guesses_of
 from planner.engine.designer.edit import Values
 from planner.engine.designer.new_volumes import space_taken_gib, successor_sizes, with_new_volumes

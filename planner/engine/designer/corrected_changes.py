@@ -6,10 +6,10 @@ between these two suggestions is merged into the change, in which the user's own
 
 from dataclasses import replace
 
-from planner.engine.core.assumptions import follow_assumed
-from planner.engine.core.baseline import DEVICE_LISTS, retired_devices
-from planner.engine.core.corrections import apply_corrections, rename_at_once
+from planner.engine.core.editing.assumptions import follow_assumed
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import DEVICE_LISTS, retired_devices
+from planner.engine.core.running.corrections import apply_corrections, rename_at_once
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.kept_or_new import (
     new_devices_of,

@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterable
 
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.analysis.connections.switch_links import switch_links, uplinks
-from planner.engine.core.assumptions import reason_key
-from planner.engine.core.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
+from planner.engine.core.editing.assumptions import reason_key
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.running.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
 from planner.engine.designer.decision_reasons import DECISION_TEXTS, DECISIONS
 from planner.engine.designer.reasons import (
     ESTIMATED_VCPUS,

@@ -6,13 +6,13 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.engine.core.assumptions import confirm, confirm_edited, follow_assumed
-from planner.engine.core.baseline import with_renames_recorded
+from planner.engine.core.editing.assumptions import confirm, confirm_edited, follow_assumed
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.paths import path, values_at
-from planner.engine.core.pending_purchases import has_marks
 from planner.engine.core.plan import Plan
-from planner.engine.core.purchase_marking import with_purchases_marked
-from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.running.baseline import with_renames_recorded
+from planner.engine.core.running.pending_purchases import has_marks
+from planner.engine.core.running.purchase_marking import with_purchases_marked
 from planner.engine.designer.assumptions import assume, assume_changes, with_current_reasons
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.host_names import without_host_names

@@ -48,10 +48,9 @@ from dataclasses import KW_ONLY, dataclass, field, replace
 from functools import cached_property, lru_cache
 from typing import Any, TypeVar
 
-from planner.engine.core.assumptions import assumed_fields, is_assumed
-from planner.engine.core.baseline import DEVICE_LISTS, existing_device, renamed_baseline
-from planner.engine.core.kept_hosts import kept_node_names
-from planner.engine.core.ownership import is_owned
+from planner.engine.core.editing.assumptions import assumed_fields, is_assumed
+from planner.engine.core.editing.plan_edit import PlanEdit
+from planner.engine.core.editing.value_changes import changes, differs
 from planner.engine.core.paths import (
     Names,
     PartIndex,
@@ -62,10 +61,11 @@ from planner.engine.core.paths import (
     pattern_of,
 )
 from planner.engine.core.plan import Plan
-from planner.engine.core.plan_edit import PlanEdit
-from planner.engine.core.purchase_marks import MARK_FIELDS
+from planner.engine.core.running.baseline import DEVICE_LISTS, existing_device, renamed_baseline
+from planner.engine.core.running.kept_hosts import kept_node_names
+from planner.engine.core.running.ownership import is_owned
+from planner.engine.core.running.purchase_marks import MARK_FIELDS
 from planner.engine.core.structure import UNSET
-from planner.engine.core.value_changes import changes, differs
 from planner.engine.schema import Drive
 
 Values = Mapping[str, Any]  # by field name

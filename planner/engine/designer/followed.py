@@ -3,13 +3,20 @@
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
-from planner.engine.core.assumptions import assumed_fields, is_assumed
-from planner.engine.core.formatting import and_list, choice, gib, join_names, number, storage_size
+from planner.engine.core.editing.assumptions import assumed_fields, is_assumed
+from planner.engine.core.editing.rename_detection import moved_paths
+from planner.engine.core.editing.value_changes import ValueChange, changes_at
 from planner.engine.core.grouping import common
 from planner.engine.core.paths import names_in, values_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import moved_paths
-from planner.engine.core.value_changes import ValueChange, changes_at
+from planner.engine.core.text.formatting import (
+    and_list,
+    choice,
+    gib,
+    join_names,
+    number,
+    storage_size,
+)
 from planner.engine.designer.node_copies import has_usual_count
 from planner.engine.designer.running_cluster import OWNED_FIELDS
 

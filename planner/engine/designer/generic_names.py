@@ -9,13 +9,13 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from planner.engine.analysis.network_layout.networks import free_name
-from planner.engine.core.derived_values import default_title
-from planner.engine.core.far_ends import PORT_LISTS
-from planner.engine.core.name_series import free_names
+from planner.engine.core.editing.derived_values import default_title
+from planner.engine.core.editing.rename_detection import apply_renames
+from planner.engine.core.editing.renaming import rename_ports
+from planner.engine.core.hardware.far_ends import PORT_LISTS
 from planner.engine.core.paths import map_parts, names_in, parts_at, values_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import apply_renames
-from planner.engine.core.renaming import rename_ports
+from planner.engine.core.text.name_series import free_names
 from planner.engine.designer.questions.identity import with_renamed_nodes
 from planner.engine.designer.wiring import VM_NETWORK
 from planner.engine.sizing.node_size import FIRST_NODE

@@ -3,11 +3,11 @@
 from collections.abc import Sequence
 
 from planner.engine.analysis.several_clusters import names_in_use
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.computer_names import computer_name
-from planner.engine.core.kept_hosts import kept_hosts, kept_node_names
-from planner.engine.core.name_series import free_names
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts, kept_node_names
+from planner.engine.core.text.computer_names import computer_name
+from planner.engine.core.text.name_series import free_names
 from planner.engine.designer.questions.identity import with_renamed_nodes
 from planner.engine.vm_moves.choices import host_computer_names
 

@@ -4,15 +4,15 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.computer_names import computer_name
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import common
-from planner.engine.core.hardware import model_name, split_vendor
-from planner.engine.core.kept_hosts import HOST_HARDWARE, kept_hosts, other_nodes
-from planner.engine.core.like_parts import LikeParts, with_certifications
+from planner.engine.core.hardware.components import model_name, split_vendor
+from planner.engine.core.hardware.like_parts import LikeParts, with_certifications
 from planner.engine.core.paths import Names, find_value, replace_at
 from planner.engine.core.plan import Plan, with_migration
-from planner.engine.core.purchase_marks import without_marks
+from planner.engine.core.running.kept_hosts import HOST_HARDWARE, kept_hosts, other_nodes
+from planner.engine.core.running.purchase_marks import without_marks
+from planner.engine.core.text.computer_names import computer_name
 from planner.engine.designer.assumptions import assume_values, with_entered
 from planner.engine.schema import Certification, MigrationChoices, Node, OldHost, Processor
 from planner.engine.schema.nodes import UPGRADE_ROOM

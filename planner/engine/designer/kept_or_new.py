@@ -8,8 +8,12 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.core.assumptions import without_stale_assumptions
-from planner.engine.core.baseline import (
+from planner.engine.core.editing.assumptions import without_stale_assumptions
+from planner.engine.core.editing.edit_merge import merge_edits
+from planner.engine.core.editing.renaming import rename_all_references, without_broken_references
+from planner.engine.core.paths import part_at, replace_at
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import (
     DEVICE_LISTS,
     Device,
     devices,
@@ -18,11 +22,7 @@ from planner.engine.core.baseline import (
     start_change,
     update_devices,
 )
-from planner.engine.core.edit_merge import merge_edits
-from planner.engine.core.paths import part_at, replace_at
-from planner.engine.core.plan import Plan
-from planner.engine.core.purchase_marking import with_purchases_marked
-from planner.engine.core.renaming import rename_all_references, without_broken_references
+from planner.engine.core.running.purchase_marking import with_purchases_marked
 from planner.engine.designer.assumptions import with_guesses_of
 from planner.engine.designer.new_cluster import follow_new_cluster
 from planner.engine.designer.new_switches import with_new_switches

@@ -4,8 +4,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from planner.engine.analysis.network_layout.nics import with_nics
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
 from planner.engine.designer.assumptions import assume_changes, with_current_reasons
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.stage import run_stages

@@ -4,10 +4,10 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.engine.core.added_parts import cards_of, differs, is_uncertified
-from planner.engine.core.known_hardware.adapters import ONBOARD
-from planner.engine.core.name_series import next_name
+from planner.engine.core.hardware.known_hardware.adapters import ONBOARD
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import cards_of, differs, is_uncertified
+from planner.engine.core.text.name_series import next_name
 from planner.engine.schema import Hba, Nic, NicTeam, Node
 
 

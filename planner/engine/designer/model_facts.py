@@ -8,10 +8,14 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.known_hardware.adapters import find_adapter, lacks_rdma, usual_rdma
-from planner.engine.core.known_hardware.nodes import known_cores
-from planner.engine.core.known_hardware.processors import is_processor_model
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.known_hardware.adapters import (
+    find_adapter,
+    lacks_rdma,
+    usual_rdma,
+)
+from planner.engine.core.hardware.known_hardware.nodes import known_cores
+from planner.engine.core.hardware.known_hardware.processors import is_processor_model
 from planner.engine.core.paths import Names, find_value
 from planner.engine.designer.assumptions import assume_values, with_entered
 from planner.engine.designer.edit import Edit

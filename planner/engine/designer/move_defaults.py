@@ -9,12 +9,12 @@ from dataclasses import replace
 from planner.engine.analysis.new_cluster import is_new_cluster, replaces_all_servers
 from planner.engine.analysis.quorum.witness_advice import BLOCK_STORAGE
 from planner.engine.analysis.spare_lun import ONLY_SPARE_LUN, is_usual_omission, unused_lun
-from planner.engine.core.baseline import existing_device
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.hardware.witness import may_need_temporary_witness
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan, with_migration
-from planner.engine.core.vm_origins import has_only_physical
-from planner.engine.core.witness import may_need_temporary_witness
+from planner.engine.core.running.baseline import existing_device
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.workload.vm_origins import has_only_physical
 from planner.engine.schema import TaskEdit
 from planner.engine.vm_moves.appliances import (
     converted_appliances,

@@ -11,12 +11,12 @@ from itertools import cycle
 
 from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.analysis.network_layout.cables import switches_of
-from planner.engine.core.accepted_findings import remove_accepted
-from planner.engine.core.array_types import uses_single_subnet
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.name_series import next_name
+from planner.engine.core.editing.accepted_findings import remove_accepted
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.array_types import uses_single_subnet
 from planner.engine.core.paths import path, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.assumptions import assume_changes
 from planner.engine.designer.design import record_edit
 from planner.engine.designer.edit import Edit

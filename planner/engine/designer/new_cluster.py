@@ -9,10 +9,10 @@ from collections.abc import Sequence
 
 from planner.engine.analysis.new_cluster import is_new_cluster
 from planner.engine.analysis.several_clusters import names_in_use
-from planner.engine.core.assumptions import follow_assumed, is_assumed
-from planner.engine.core.name_series import successor_name
+from planner.engine.core.editing.assumptions import follow_assumed, is_assumed
 from planner.engine.core.paths import find_value, parts_at, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_series import successor_name
 from planner.engine.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.engine.designer.cluster_volumes import with_own_volumes, with_volumes_of_today
 from planner.engine.designer.move_defaults import with_move_defaults, with_usual_validation

@@ -10,14 +10,14 @@ from statistics import mode
 
 from planner.engine.analysis.network_layout.cables import is_cabled_directly, port_groups
 from planner.engine.analysis.new_cluster import is_new_cluster, replaces_all_servers
-from planner.engine.core.accepted_findings import remove_accepted
-from planner.engine.core.assumptions import confirm
-from planner.engine.core.baseline import existing_device
-from planner.engine.core.derived_values import default_iqn
-from planner.engine.core.link_speeds import switch_port_speeds
+from planner.engine.core.editing.accepted_findings import remove_accepted
+from planner.engine.core.editing.assumptions import confirm
+from planner.engine.core.editing.derived_values import default_iqn
+from planner.engine.core.editing.renaming import rename_all_references
+from planner.engine.core.hardware.link_speeds import switch_port_speeds
 from planner.engine.core.paths import is_within, map_parts, path, values_at, with_value
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.renaming import rename_all_references
+from planner.engine.core.running.baseline import existing_device
 from planner.engine.designer.assumptions import assume_changes
 from planner.engine.designer.design import record_edit
 from planner.engine.designer.edit import Edit

@@ -7,7 +7,7 @@ from planner.engine.analysis.connections.storage_paths import stack_of
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
-from planner.engine.core.purchase_marking import with_purchases_marked
+from planner.engine.core.running.purchase_marking import with_purchases_marked
 from planner.engine.designer.assumptions import assume_changes
 from planner.engine.designer.second_room import LINK_CABLES
 from planner.engine.designer.stages.switches import switch_features

@@ -4,12 +4,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from planner.engine.analysis.capacity.volume_space import corrected_loads
-from planner.engine.core.accepted_findings import remove_accepted
-from planner.engine.core.derived_values import default_vm_path
-from planner.engine.core.name_series import successor_name
+from planner.engine.core.editing.accepted_findings import remove_accepted
+from planner.engine.core.editing.derived_values import default_vm_path
+from planner.engine.core.editing.renaming import rename_all_references
 from planner.engine.core.paths import Names, path, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import rename_all_references
+from planner.engine.core.text.name_series import successor_name
 from planner.engine.designer.assumptions import assume_changes, with_entered
 from planner.engine.designer.edit import Values
 from planner.engine.schema import Volume

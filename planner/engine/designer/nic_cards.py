@@ -9,12 +9,12 @@ from math import ceil
 from typing import Literal, cast
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_node_names
-from planner.engine.core.known_hardware.adapters import find_adapter
-from planner.engine.core.name_series import extend_names
+from planner.engine.core.hardware.known_hardware.adapters import find_adapter
+from planner.engine.core.hardware.similar_nodes import NodeGroup
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.similar_nodes import NodeGroup
+from planner.engine.core.running.kept_hosts import kept_node_names
+from planner.engine.core.text.name_series import extend_names
 from planner.engine.schema import Nic, Node
 
 Rdma = Literal["none", "roce_v2", "iwarp"]

@@ -7,15 +7,19 @@ from typing import NamedTuple
 
 from planner.engine.analysis.network_layout.cables import is_cabled_directly
 from planner.engine.analysis.several_clusters import names_in_use
-from planner.engine.core.accepted_findings import remove_accepted
-from planner.engine.core.assumptions import confirm, is_assumed
-from planner.engine.core.copies import copy_as
-from planner.engine.core.kept_hosts import HOST_HARDWARE, kept_node_names, with_hosts_retired
-from planner.engine.core.name_series import next_name
+from planner.engine.core.editing.accepted_findings import remove_accepted
+from planner.engine.core.editing.assumptions import confirm, is_assumed
+from planner.engine.core.editing.copies import copy_as
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import Names, map_parts, path
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.value_changes import changes
+from planner.engine.core.running.kept_hosts import (
+    HOST_HARDWARE,
+    kept_node_names,
+    with_hosts_retired,
+)
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.assumptions import assume, has_reason, with_reason
 from planner.engine.designer.reasons import REASONS, USUAL_NODE_COUNT
 from planner.engine.schema import Node

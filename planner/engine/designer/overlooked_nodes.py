@@ -1,8 +1,8 @@
 """Applies a change to the nodes that a correction has added to Today."""
 
 from planner.engine.analysis.new_cluster import replaces_all_servers
-from planner.engine.core.baseline import existing_device, start_change
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import existing_device, start_change
 from planner.engine.designer.kept_or_new import new_devices_of
 from planner.engine.designer.new_servers import with_usual_node_count
 from planner.engine.designer.node_copies import with_node_count

@@ -7,15 +7,15 @@ from typing import Any
 
 from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.analysis.new_cluster import is_new_cluster
-from planner.engine.core.baseline import existing_device
+from planner.engine.core.dates.lifecycle import is_rolling_upgrade_path
 from planner.engine.core.faults import InputError
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import is_rolling_upgrade_path
+from planner.engine.core.hardware.rooms import ROOM_COUNT, rooms_of
 from planner.engine.core.paths import with_value
-from planner.engine.core.pending_purchases import as_change
 from planner.engine.core.plan import VERSIONS, Plan, at_least
-from planner.engine.core.rooms import ROOM_COUNT, rooms_of
-from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.running.baseline import existing_device
+from planner.engine.core.running.pending_purchases import as_change
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.text.labels import version_name
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.assumptions import assume_changes
 from planner.engine.designer.move_defaults import with_usual_validation

@@ -13,9 +13,9 @@ from typing import Any, NamedTuple
 from planner.engine.analysis.network_layout.hosts import SWITCH_NAME, new_switch
 from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.analysis.network_layout.requirements import storage_kind
+from planner.engine.core.editing.renaming import rename_all_references
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.renaming import rename_all_references
 from planner.engine.designer.nic_cards import NicKind, nic_kind
 from planner.engine.designer.port_traffic import TRAFFIC, Ports, Traffic, is_storage_path
 from planner.engine.designer.teaming import with_teaming

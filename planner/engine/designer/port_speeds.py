@@ -4,11 +4,11 @@ from dataclasses import replace
 
 from planner.engine.analysis.network_layout.cables import is_cabled_directly, port_groups
 from planner.engine.analysis.new_cluster import is_new_cluster, kept_arrays
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.link_speeds import limit_to_switch
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.link_speeds import limit_to_switch
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.nic_cards import cards_for, nic_kind, usual_nics
 from planner.engine.designer.port_layout import FAST_GBPS

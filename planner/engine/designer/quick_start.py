@@ -7,11 +7,11 @@ from pathlib import Path
 from typing import Any
 from warnings import warn
 
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.hardware import model_name
-from planner.engine.core.kept_hosts import other_nodes
-from planner.engine.core.known_hardware.nodes import needs_socket_count
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.hardware.known_hardware.nodes import needs_socket_count
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import other_nodes
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.addresses import wrapped_series
 from planner.engine.designer.questions.answer_file import read_answers

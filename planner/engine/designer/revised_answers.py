@@ -8,13 +8,13 @@ the two results is then taken back in the change, by a three-way merge.
 
 from dataclasses import replace
 
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import DEVICE_LISTS, existing_device, retired_devices
-from planner.engine.core.edit_merge import merge_edits
-from planner.engine.core.merge import Conflict
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.edit_merge import merge_edits
+from planner.engine.core.editing.merge import Conflict
 from planner.engine.core.paths import find_part, path, replace_part
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults
+from planner.engine.core.running.baseline import DEVICE_LISTS, existing_device, retired_devices
 from planner.engine.designer.design import design
 from planner.engine.rules import Level, check
 

@@ -16,10 +16,10 @@ from planner.engine.analysis.network_layout.cables import STORAGE, TO_CLIENTS
 from planner.engine.analysis.network_layout.networks import cluster_use_of
 from planner.engine.analysis.network_layout.nics import nics_in_use, slots
 from planner.engine.analysis.network_layout.suggestion import suggest_wiring
+from planner.engine.core.editing.renaming import rename_all_references, without_broken_references
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import rename_all_references, without_broken_references
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.mixed_speeds import wired_on_fast_ports, with_heartbeat_on_slow_port
 from planner.engine.designer.port_layout import Wiring, with_port_layout

@@ -7,12 +7,12 @@ scenario changes back to a new cluster.
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.core.assumptions import is_assumed, without_stale_assumptions
-from planner.engine.core.baseline import renamed_baseline
-from planner.engine.core.known_hardware.processors import is_processor_model
+from planner.engine.core.editing.assumptions import is_assumed, without_stale_assumptions
+from planner.engine.core.editing.value_changes import changes
+from planner.engine.core.hardware.known_hardware.processors import is_processor_model
 from planner.engine.core.paths import Names, find_value, map_parts, parts_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.value_changes import changes
+from planner.engine.core.running.baseline import renamed_baseline
 from planner.engine.designer.assumptions import assume_values, with_entered
 from planner.engine.designer.edit import HARDWARE_BY_SIZE_FIELD, Edit
 

@@ -1,16 +1,14 @@
-"""Adds and removes the second room's switches, array and routes. See ``core/rooms.py``."""
+"""Adds and removes the second room's switches, array and routes. See ``core/hardware/rooms.py``."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 from planner.engine.analysis.network_layout.networks import free_name
-from planner.engine.core.assumptions import confirm, is_assumed
-from planner.engine.core.copies import copy_as
-from planner.engine.core.name_series import next_name
-from planner.engine.core.paths import Names, find_value, path, with_value
-from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import (
+from planner.engine.core.editing.assumptions import confirm, is_assumed
+from planner.engine.core.editing.copies import copy_as
+from planner.engine.core.editing.value_changes import changes
+from planner.engine.core.hardware.rooms import (
     first_room_switches,
     mirror_array,
     primary_arrays,
@@ -18,7 +16,9 @@ from planner.engine.core.rooms import (
     rooms_of,
     switch_twins,
 )
-from planner.engine.core.value_changes import changes
+from planner.engine.core.paths import Names, find_value, path, with_value
+from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.assumptions import assume_changes
 from planner.engine.schema import SiteLink, Switch
 

@@ -1,10 +1,10 @@
 """Carries an answer about the power feeds of the client's devices from one option to another."""
 
-from planner.engine.core.assumptions import assumed_places, confirm, is_assumed
-from planner.engine.core.baseline import devices
-from planner.engine.core.guessed_hardware import LISTS
+from planner.engine.core.editing.assumptions import assumed_places, confirm, is_assumed
 from planner.engine.core.paths import Names
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import devices
+from planner.engine.core.running.guessed_hardware import LISTS
 from planner.engine.designer.assumptions import with_entered
 
 Feeds = dict[Names, tuple[str, ...]]

@@ -13,21 +13,21 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.core.accepted_findings import remove_accepted
-from planner.engine.core.assumptions import (
+from planner.engine.core.editing.accepted_findings import remove_accepted
+from planner.engine.core.editing.assumptions import (
     assumed_places,
     confirm,
     confirm_edited,
     follow_assumed,
     is_assumed,
 )
-from planner.engine.core.backup import BACKUP_FIELDS
-from planner.engine.core.kept_hosts import described_hosts, existing_hosts, kept_hosts
+from planner.engine.core.editing.rename_detection import apply_renames, moved_paths
+from planner.engine.core.editing.renaming import canonical, without_broken_references
 from planner.engine.core.paths import Names, map_parts, names_in, path
 from planner.engine.core.plan import Plan, at_least, with_migration
-from planner.engine.core.rename_detection import apply_renames, moved_paths
-from planner.engine.core.renaming import canonical, without_broken_references
-from planner.engine.core.vms import vm_by_name, volumes_of
+from planner.engine.core.running.kept_hosts import described_hosts, existing_hosts, kept_hosts
+from planner.engine.core.workload.backup import BACKUP_FIELDS
+from planner.engine.core.workload.vms import vm_by_name, volumes_of
 from planner.engine.designer.design import design
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.host_nodes import with_described_hosts

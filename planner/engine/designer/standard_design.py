@@ -9,16 +9,16 @@ from collections.abc import Sequence
 from dataclasses import fields, is_dataclass, replace
 from typing import Any
 
-from planner.engine.core.assumptions import (
+from planner.engine.core.editing.assumptions import (
     is_assumed,
     without_garbled_assumptions,
     without_stale_assumptions,
 )
-from planner.engine.core.known_hardware.processors import is_processor_model
+from planner.engine.core.editing.plan_templates import for_other_clients
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.hardware.known_hardware.processors import is_processor_model
 from planner.engine.core.paths import Names, map_parts, parts_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.plan_templates import for_other_clients
-from planner.engine.core.renaming import without_broken_references
 from planner.engine.core.structure import is_part_list
 from planner.engine.designer.assumptions import assume_fields, assume_values, with_reason
 from planner.engine.designer.edit import HARDWARE_BY_SIZE_FIELD

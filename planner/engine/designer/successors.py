@@ -8,11 +8,10 @@ from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.analysis.network_layout.proposed_addresses import with_addresses
 from planner.engine.analysis.new_cluster import address_clashes, switch_port_clashes
 from planner.engine.analysis.several_clusters import reserved_names
-from planner.engine.core.accepted_findings import remove_accepted
-from planner.engine.core.assumptions import follow_assumed, is_assumed
-from planner.engine.core.baseline import DEVICE_LISTS, existing_device, retired_devices
-from planner.engine.core.copies import copy_as
-from planner.engine.core.name_series import successor_name
+from planner.engine.core.editing.accepted_findings import remove_accepted
+from planner.engine.core.editing.assumptions import follow_assumed, is_assumed
+from planner.engine.core.editing.copies import copy_as
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import (
     Names,
     Position,
@@ -25,7 +24,8 @@ from planner.engine.core.paths import (
     replace_at,
 )
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import apply_renames
+from planner.engine.core.running.baseline import DEVICE_LISTS, existing_device, retired_devices
+from planner.engine.core.text.name_series import successor_name
 from planner.engine.designer.assumptions import assume_changes, assume_values
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.port_patterns import PORTS

@@ -4,13 +4,13 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from planner.engine.analysis.new_cluster import replaces_all_servers
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import DEVICE_LISTS, Device, retired_devices, start_change
-from planner.engine.core.edit_merge import merge_edits
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.edit_merge import merge_edits
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import Names, map_parts, parts_at, values_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.value_changes import changes
+from planner.engine.core.running.baseline import DEVICE_LISTS, Device, retired_devices, start_change
 from planner.engine.designer.assumptions import with_entered
 from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.designer.kept_or_new import new_devices_of, predecessors

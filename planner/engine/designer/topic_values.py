@@ -7,8 +7,11 @@ from collections import Counter
 from collections.abc import Iterable
 from ipaddress import ip_network
 
-from planner.engine.core.assumptions import assumed_places
-from planner.engine.core.formatting import (
+from planner.engine.core.editing.assumptions import assumed_places
+from planner.engine.core.hardware.rooms import primary_arrays, room_routes
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import (
     TIMES,
     choice,
     gbps,
@@ -20,11 +23,8 @@ from planner.engine.core.formatting import (
     pluralize,
     tb,
 )
-from planner.engine.core.labels import version_name
-from planner.engine.core.name_ranges import name_ranges
-from planner.engine.core.paths import path
-from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import primary_arrays, room_routes
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.text.name_ranges import name_ranges
 from planner.engine.schema import Node
 
 NOT_SET = "Not set"

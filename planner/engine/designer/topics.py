@@ -3,11 +3,11 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import label
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import label
 from planner.engine.designer import topic_values as values
 from planner.engine.designer.current_reasons import current_reason
 from planner.engine.designer.reasons import Sort

@@ -10,11 +10,11 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from planner.engine.analysis.network_layout.cables import PortGroup, is_cabled_directly, port_groups
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_node_names
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_node_names
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.designer.nic_cards import card_signature, has_like_cards, nic_kind
 from planner.engine.designer.port_layout import PATHS, has_virtual_nics
 from planner.engine.designer.port_traffic import fits_one_table, has_direct_nics

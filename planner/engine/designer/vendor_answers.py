@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from planner.engine.analysis.connections.port_speeds import array_link_speed
 from planner.engine.analysis.connections.storage_paths import has_direct_cables
-from planner.engine.core.hardware import model_name
-from planner.engine.core.model_changes import is_other_model
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.hardware.model_changes import is_other_model
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.schema import StorageArray

@@ -11,10 +11,10 @@ from planner.engine.analysis.network_layout.networks import with_weights
 from planner.engine.analysis.network_layout.nics import nics_in_use
 from planner.engine.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
 from planner.engine.analysis.network_layout.suggestion import suggest_wiring
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.value_changes import changes
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.nic_cards import nic_kind
 from planner.engine.designer.port_patterns import NICS

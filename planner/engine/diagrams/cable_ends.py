@@ -5,7 +5,7 @@ A rail represents a switch, a network without a switch, or a set of direct cable
 
 from collections.abc import Collection, Iterator
 
-from planner.engine.core.host_ports import is_direct
+from planner.engine.core.hardware.host_ports import is_direct
 from planner.engine.core.plan import Plan
 from planner.engine.diagrams.shapes import Family
 from planner.engine.diagrams.text import SEPARATOR

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 
 from planner.engine.analysis.capacity.memory import MemorySum, NodeMemory, memory_after_failures
 from planner.engine.analysis.failures import FailureResult
-from planner.engine.core.formatting import format_rounded, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import format_rounded, pluralize
 from planner.engine.diagrams.failure_overlay import FailureOverlay
 from planner.engine.diagrams.legend import LINE
 from planner.engine.diagrams.names import common_start

@@ -11,8 +11,8 @@ from itertools import product
 from planner.engine.analysis.connections.cabled_ports import BMC
 from planner.engine.analysis.connections.switch_links import switch_links, uplinks
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import is_direct
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.host_ports import is_direct
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
 from planner.engine.diagrams.cable_ends import NO_SWITCH, links_between, rail_key, rail_of
 from planner.engine.diagrams.shapes import Diagram, Family, common_family

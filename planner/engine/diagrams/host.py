@@ -13,8 +13,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Literal
 
+from planner.engine.core.hardware.similar_nodes import NodeGroup
 from planner.engine.core.plan import Plan
-from planner.engine.core.similar_nodes import NodeGroup
 from planner.engine.diagrams.host_blocks import (
     EDGE,
     HEAD,

@@ -6,11 +6,11 @@ from typing import Literal
 
 from planner.engine.analysis.connections.storage_paths import HBA_KINDS, array_cables, paths
 from planner.engine.analysis.network_atc import intents, uses_network_atc
-from planner.engine.core.host_ports import card_text, is_direct
-from planner.engine.core.hosted_arrays import mirror_networks
-from planner.engine.core.labels import choices
+from planner.engine.core.hardware.host_ports import card_text, is_direct
+from planner.engine.core.hardware.hosted_arrays import mirror_networks
+from planner.engine.core.hardware.similar_nodes import NodeGroup
 from planner.engine.core.plan import Connection, Plan, at_least
-from planner.engine.core.similar_nodes import NodeGroup
+from planner.engine.core.text.labels import choices
 from planner.engine.diagrams.names import FULL, HOST_PART, address_spellings, spelling_in
 from planner.engine.diagrams.shapes import Family
 from planner.engine.diagrams.text import SEPARATOR

@@ -9,10 +9,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import choices
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, pluralize
+from planner.engine.core.text.labels import choices
 from planner.engine.diagrams.legend import legend, network_items
 from planner.engine.diagrams.names import FULL, HOST_PART
 from planner.engine.diagrams.network_columns import (

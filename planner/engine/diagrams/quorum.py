@@ -12,9 +12,9 @@ from planner.engine.analysis.quorum.sites import SiteTopology, site_topology
 from planner.engine.analysis.quorum.timeline import TimelineStep, simulate_events
 from planner.engine.analysis.quorum.timeline_text import votes_text
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import choices
-from planner.engine.core.name_ranges import name_ranges
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import choices
+from planner.engine.core.text.name_ranges import name_ranges
 from planner.engine.diagrams.legend import LegendItem, legend
 from planner.engine.diagrams.shapes import (
     Box,

@@ -16,9 +16,9 @@ from planner.engine.analysis.connections.racks import (
     units_text,
 )
 from planner.engine.analysis.failures.components import with_kind
-from planner.engine.core.formatting import watts
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import watts
 from planner.engine.diagrams.shapes import (
     Box,
     Diagram,

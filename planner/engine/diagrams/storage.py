@@ -14,12 +14,12 @@ from planner.engine.analysis.connections.storage_paths import (
     paths_to,
     storage_ports,
 )
-from planner.engine.core.formatting import pluralize, storage_size
-from planner.engine.core.host_ports import is_direct
-from planner.engine.core.hosted_arrays import is_hosted, mirror_networks
-from planner.engine.core.labels import choices
+from planner.engine.core.hardware.host_ports import is_direct
+from planner.engine.core.hardware.hosted_arrays import is_hosted, mirror_networks
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.core.text.formatting import pluralize, storage_size
+from planner.engine.core.text.labels import choices
 from planner.engine.diagrams.cable_ends import DIRECT, links_between, rail_key, rail_of
 from planner.engine.diagrams.names import host_part
 from planner.engine.diagrams.shapes import Diagram

@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import compress
 
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.name_ranges import name_span
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.name_ranges import name_span
 from planner.engine.diagrams.legend import LegendItem, legend
 from planner.engine.diagrams.names import common_start
 from planner.engine.diagrams.shapes import (

@@ -5,12 +5,12 @@ from dataclasses import dataclass, replace
 
 from planner.engine.analysis.capacity.volume_space import used_gib_by_volume
 from planner.engine.analysis.connections.storage_paths import paths_to
-from planner.engine.core.formatting import windows_size
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import choices
-from planner.engine.core.name_ranges import name_span
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.text.formatting import windows_size
+from planner.engine.core.text.labels import choices
+from planner.engine.core.text.name_ranges import name_span
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.diagrams.text import SEPARATOR
 from planner.engine.diagrams.wiring import NARROW, TIMES
 from planner.engine.schema import Node, StorageArray, Volume

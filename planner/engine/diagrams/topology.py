@@ -8,9 +8,9 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Literal
 
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import name_ranges, name_span
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.name_ranges import name_ranges, name_span
 from planner.engine.diagrams.shapes import Family
 
 MAX_SEPARATE_NODES = 16  # nodes; above this, identical nodes become one box

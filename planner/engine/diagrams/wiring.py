@@ -7,12 +7,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
-from planner.engine.core.formatting import tb
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import vm_switches
-from planner.engine.core.labels import choices
-from planner.engine.core.name_ranges import name_span
+from planner.engine.core.hardware.host_ports import vm_switches
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.core.text.formatting import tb
+from planner.engine.core.text.labels import choices
+from planner.engine.core.text.name_ranges import name_span
 from planner.engine.diagrams.shapes import Family
 from planner.engine.diagrams.text import SEPARATOR
 from planner.engine.schema import ArrayPort, Drive, Network, Node, StorageArray, VirtualSwitch

@@ -4,8 +4,8 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from planner.engine.core.formatting import and_list, date
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, date
 from planner.engine.documents.build_steps.beside_cluster import printed_plan, replaces_cluster
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
 from planner.engine.documents.change_chapters import change_sections

@@ -12,10 +12,10 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from planner.engine.change_plan.new_cluster.fixed_waves import wave_in_key
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.documents.acceptance.numbered import LETTER, numbered_tests
 from planner.engine.documents.acceptance.rounds import Round, rounds_of
 from planner.engine.documents.build_steps import BUILD_LETTER, BuildStage, Step

@@ -21,12 +21,12 @@ from planner.engine.analysis.connections.direct_cables import (
 from planner.engine.analysis.connections.port_numbers import ports_by_switch
 from planner.engine.analysis.connections.port_speeds import port_speed
 from planner.engine.analysis.connections.racks import Device, in_rack_order
-from planner.engine.core.formatting import UNDECIDED
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import card_text, is_direct
-from planner.engine.core.labels import choices
+from planner.engine.core.hardware.host_ports import card_text, is_direct
 from planner.engine.core.paths import part_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import UNDECIDED
+from planner.engine.core.text.labels import choices
 from planner.engine.documents.build_steps.beside_cluster import printed_plan
 from planner.engine.documents.build_steps.switch_ports import (
     carried_networks,

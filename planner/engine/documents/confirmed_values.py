@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from dataclasses import fields, replace
 from typing import Any
 
-from planner.engine.core.assumptions import assumed_places, is_assumed
 from planner.engine.core.caching import once_per_plan
+from planner.engine.core.editing.assumptions import assumed_places, is_assumed
 from planner.engine.core.paths import Names, map_parts, names_in, owner_class
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import UNSET

@@ -9,9 +9,9 @@ from dataclasses import dataclass, replace
 from planner.engine.change_plan import dated_tasks
 from planner.engine.change_plan.model import Task as ChangeTask
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import and_list
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.acceptance.rounds import Round, acceptance_rounds, rounds_of
 from planner.engine.documents.build_progress import Task

@@ -4,9 +4,9 @@ from dataclasses import dataclass
 
 from planner.engine.change_plan import Task, dated_tasks
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.core.running.kept_hosts import kept_hosts
 
 
 @dataclass(frozen=True, slots=True)

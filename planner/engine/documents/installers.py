@@ -5,10 +5,10 @@ from typing import Literal
 
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.work import AddArray, AddSwitch, InstallArray, InstallSwitches
-from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.grouping import by_key
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import is_client_hardware
 from planner.engine.schema import StorageArray, Switch
 
 Team = Literal["network", "storage"]

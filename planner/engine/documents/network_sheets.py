@@ -6,11 +6,11 @@ from planner.engine.analysis.connections.storage_paths import paths
 from planner.engine.analysis.connections.subnets import subnet_uses
 from planner.engine.analysis.connections.switch_links import switch_links
 from planner.engine.analysis.connections.switch_networks import link_networks
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import name_ranges, natural_sorted
+from planner.engine.core.hardware.traffic_classes import TrafficClasses, roce_nics, traffic_classes
 from planner.engine.core.plan import Plan
-from planner.engine.core.traffic_classes import TrafficClasses, roce_nics, traffic_classes
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.name_ranges import name_ranges, natural_sorted
 from planner.engine.documents.prerequisites.network import ROCE_SHEET
 from planner.engine.documents.prerequisites.openings import openings
 from planner.engine.documents.prerequisites.switch_links import carries_roce

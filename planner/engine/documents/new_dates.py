@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from planner.engine.change_plan.timetable import date_range
 from planner.engine.core.branding import readable_colour
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.engine.documents.client_answer import NO_SPACES
 from planner.engine.documents.content.blocks import (
     Block,

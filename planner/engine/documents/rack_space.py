@@ -4,11 +4,11 @@ from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
 from planner.engine.analysis.connections.racks import Device, height_of
-from planner.engine.core.backup import sells_backup
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.known_hardware.servers import find_server
-from planner.engine.core.ownership import with_ownership
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.known_hardware.servers import find_server
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.ownership import with_ownership
+from planner.engine.core.workload.backup import sells_backup
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.other_servers import other_server
 from planner.engine.offers.schema import SidePurchase

@@ -5,15 +5,15 @@ from collections.abc import Iterator
 from planner.engine.analysis.connections.cable_labels import DEFAULT_PATTERN
 from planner.engine.analysis.connections.racks import Device, in_rack_order
 from planner.engine.change_plan.build_obstacle import build_obstacle
-from planner.engine.core.formatting import and_list
-from planner.engine.core.hardware import model_name
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.labels import VERSION_WORDS, choices, version_name
-from planner.engine.core.name_ranges import name_ranges
+from planner.engine.core.dates.project_dates import ProjectDates
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.hardware.standby import dormant_ports
 from planner.engine.core.paths import Position
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
-from planner.engine.core.standby import dormant_ports
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import VERSION_WORDS, choices, version_name
+from planner.engine.core.text.name_ranges import name_ranges
 from planner.engine.documents.acceptance.model import AcceptanceTest
 from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.acceptance.rounds import acceptance_rounds

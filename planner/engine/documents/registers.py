@@ -11,12 +11,12 @@ from xlsxwriter.worksheet import Worksheet
 
 from planner.engine.analysis.connections.cable_labels import DEFAULT_PATTERN
 from planner.engine.change_plan.build_obstacle import build_obstacle
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import and_list
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.dates.project_dates import ProjectDates
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import names_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.confirmed_values import has_assumed_values
 from planner.engine.documents.content.sold import Sold
 from planner.engine.documents.excel import BASE_STYLE, EDITABLE_STYLE, MAX_HEIGHT

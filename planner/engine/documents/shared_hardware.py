@@ -14,9 +14,9 @@ from planner.engine.analysis.connections.switch_links import (
     uplinks,
 )
 from planner.engine.analysis.failures import Component
-from planner.engine.core.baseline import Device, devices, existing_device, renamed_baseline
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import Device, devices, existing_device, renamed_baseline
 from planner.engine.offers.owned_cables import is_owned_cable
 from planner.engine.schema import ArrayPort, StorageArray, Switch
 

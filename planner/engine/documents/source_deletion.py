@@ -8,8 +8,8 @@ from planner.engine.change_plan.kept_hosts.work import ReuseHost
 from planner.engine.change_plan.new_cluster.fixed_waves import wave_in_key, waves_in_keys
 from planner.engine.change_plan.new_cluster.successors import vm_successors
 from planner.engine.change_plan.work import RetireCluster, RetireHosts
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.documents.build_progress import Task
 
 DELETING_WORK = (RetireHosts, RetireCluster, ReuseHost)

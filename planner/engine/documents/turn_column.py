@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list
 from planner.engine.importers.build_workbook.layout import Cell, SheetLayout
 
 

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from planner.engine.change_plan import ChangePlan, Task, change_plan, dated_tasks
 from planner.engine.core.caching import latest_per_plan, once_per_plan
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
 from planner.engine.documents.build_steps import BuildStage, steps
 from planner.engine.documents.build_steps.migration_tasks import task_facts, with_offer_facts
 from planner.engine.documents.change_steps import task_steps

@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from planner.engine.core.amounts import NO_ANSWER
-from planner.engine.core.formatting import and_list, join_names, pluralize
+from planner.engine.core.text.amounts import NO_ANSWER
+from planner.engine.core.text.formatting import and_list, join_names, pluralize
 from planner.engine.importers.column_headers import plain_header, read_headers
 from planner.engine.importers.columns import short_line, text_at
 from planner.engine.importers.hardware_list import FaultyListError, ListFault, read_list_sheets

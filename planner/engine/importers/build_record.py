@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from planner.engine import sandbox
-from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.importers.column_headers import plain_header
 from planner.engine.importers.columns import LONGEST, Row
 from planner.engine.importers.dates import day_comes_first, read_date

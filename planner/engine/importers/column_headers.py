@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from functools import cache, lru_cache
 from itertools import zip_longest
 
-from planner.engine.core.units import POWER, RATES, SIZES, conversion_factor
+from planner.engine.core.text.units import POWER, RATES, SIZES, conversion_factor
 from planner.engine.former_wording.grid_labels import FORMER_HEADERS, FORMER_LABELS
 from planner.engine.importers.known_headers import OTHER_LABELS, SPELLINGS
 

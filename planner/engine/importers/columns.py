@@ -8,8 +8,8 @@ from functools import cached_property
 from typing import Any
 from unicodedata import is_normalized
 
-from planner.engine.core.amounts import possible_values, unambiguous_text
-from planner.engine.core.formatting import plain_text
+from planner.engine.core.text.amounts import possible_values, unambiguous_text
+from planner.engine.core.text.formatting import plain_text
 from planner.engine.importers.vms.column_meanings import (
     AssignedColumn,
 )

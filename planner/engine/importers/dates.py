@@ -4,7 +4,7 @@ import datetime
 import re
 from collections.abc import Iterable
 
-from planner.engine.core.formatting import day
+from planner.engine.core.text.formatting import day
 from planner.engine.importers.column_headers import plain_header
 
 NOT_A_DATE = "must be a date such as 2025-11-30"

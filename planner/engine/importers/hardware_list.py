@@ -10,7 +10,16 @@ from dataclasses import dataclass, replace
 from typing import Any, NamedTuple, get_args
 
 from planner.engine import sandbox
-from planner.engine.core.amounts import (
+from planner.engine.core.faults import InputError
+from planner.engine.core.field_paths import Leaf, leaves
+from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.components import (
+    FIELDS,
+    MAX_NAME_LENGTH,
+    HardwareModel,
+    model_name,
+)
+from planner.engine.core.text.amounts import (
     LARGEST,
     NO_ANSWER,
     USUAL,
@@ -18,12 +27,8 @@ from planner.engine.core.amounts import (
     AmountReader,
     unambiguous_text,
 )
-from planner.engine.core.faults import InputError
-from planner.engine.core.field_paths import Leaf, leaves
-from planner.engine.core.formatting import and_list, pluralize
-from planner.engine.core.grouping import by_key
-from planner.engine.core.hardware import FIELDS, MAX_NAME_LENGTH, HardwareModel, model_name
-from planner.engine.core.labels import choices, field_info
+from planner.engine.core.text.formatting import and_list, pluralize
+from planner.engine.core.text.labels import choices, field_info
 from planner.engine.importers.column_headers import (
     MAX_HEADER_ROW,
     NO,

@@ -5,7 +5,7 @@ import re
 from collections.abc import Sequence
 from string import ascii_letters
 
-from planner.engine.core.amounts import possible_values
+from planner.engine.core.text.amounts import possible_values
 from planner.engine.importers.column_headers import plain_header
 from planner.engine.importers.columns import Row, amount_at, text_at, texts_of
 

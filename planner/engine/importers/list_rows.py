@@ -3,8 +3,8 @@
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-from planner.engine.core.amounts import AmountReader, unambiguous_text
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.amounts import AmountReader, unambiguous_text
+from planner.engine.core.text.formatting import and_list
 from planner.engine.importers.column_headers import MAX_HEADER_ROW, ColumnHeader, plain_header
 from planner.engine.importers.columns import text_at
 from planner.engine.importers.import_report import (

@@ -2,10 +2,10 @@
 
 from typing import NamedTuple
 
-from planner.engine.core.known_hardware.nodes import socket_limit
-from planner.engine.core.known_hardware.processors import find_processor
-from planner.engine.core.known_hardware.tables import KnownProcessor
-from planner.engine.core.processor_counts import processor_count
+from planner.engine.core.hardware.known_hardware.nodes import socket_limit
+from planner.engine.core.hardware.known_hardware.processors import find_processor
+from planner.engine.core.hardware.known_hardware.tables import KnownProcessor
+from planner.engine.core.text.processor_counts import processor_count
 from planner.engine.schema import Node, Processor
 
 

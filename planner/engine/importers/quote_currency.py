@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from planner.engine.core.money import CURRENCIES, CURRENCY, LETTER_SIGNS, currency_in
+from planner.engine.core.text.money import CURRENCIES, CURRENCY, LETTER_SIGNS, currency_in
 from planner.engine.importers.quotes import Columns, Quote, QuoteRow
 
 # A plain dollar or crown becomes its sign, which stands for whichever one the proposal has.

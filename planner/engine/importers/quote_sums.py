@@ -10,7 +10,7 @@ from itertools import accumulate, combinations, groupby, takewhile
 from typing import Literal, NamedTuple
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.money import CURRENCY
+from planner.engine.core.text.money import CURRENCY
 from planner.engine.importers.quote_headers import DISCOUNT, NET, TAX
 from planner.engine.importers.quotes import Columns, Quote, QuoteRow
 

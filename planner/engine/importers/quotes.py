@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from planner.engine.core.amounts import decimal_separator, possible_values
-from planner.engine.core.formatting import TIMES
-from planner.engine.core.money import MAX_CENTS, without_currency
+from planner.engine.core.text.amounts import decimal_separator, possible_values
+from planner.engine.core.text.formatting import TIMES
+from planner.engine.core.text.money import MAX_CENTS, without_currency
 
 MAX_ROWS = 500
 MAX_COLUMNS = 50

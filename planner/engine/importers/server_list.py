@@ -6,10 +6,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from planner.engine.core import quantities
-from planner.engine.core.amounts import ESTIMATE, AmbiguousError, AmountReader, unambiguous_text
-from planner.engine.core.formatting import and_list, format_rounded
-from planner.engine.core.money import (
+from planner.engine.core.text import quantities
+from planner.engine.core.text.amounts import (
+    ESTIMATE,
+    AmbiguousError,
+    AmountReader,
+    unambiguous_text,
+)
+from planner.engine.core.text.formatting import and_list, format_rounded
+from planner.engine.core.text.money import (
     UNCLEAR_CROWNS,
     currency_in,
     has_crown_sign,
@@ -17,7 +22,7 @@ from planner.engine.core.money import (
     split_currency,
     without_currency,
 )
-from planner.engine.core.processor_counts import processor_count
+from planner.engine.core.text.processor_counts import processor_count
 from planner.engine.importers.column_headers import SUM, ColumnHeader, read_headers
 from planner.engine.importers.columns import short_line
 from planner.engine.importers.hardware_list import FaultyListError, ListFault, read_list_sheets

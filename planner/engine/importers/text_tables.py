@@ -10,7 +10,7 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from planner.engine import sandbox
-from planner.engine.core.amounts import unambiguous_text
+from planner.engine.core.text.amounts import unambiguous_text
 from planner.engine.importers import error_messages
 from planner.engine.importers.columns import Row
 

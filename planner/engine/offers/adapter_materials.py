@@ -5,18 +5,18 @@ from dataclasses import replace
 
 from planner.engine.analysis.connections.cable_counts import MEDIA
 from planner.engine.analysis.network_layout.cables import port_groups
-from planner.engine.core.formatting import (
+from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.host_ports import physical_port, ports
+from planner.engine.core.hardware.known_hardware.adapters import ONBOARD
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.ownership import added_cards, existing_server, is_owned
+from planner.engine.core.text.formatting import (
     WRITE_IN,
     and_list,
     choice,
     gbps,
     pluralize,
 )
-from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import physical_port, ports
-from planner.engine.core.known_hardware.adapters import ONBOARD
-from planner.engine.core.ownership import added_cards, existing_server, is_owned
-from planner.engine.core.plan import Plan
 from planner.engine.offers.connectors import port_type
 from planner.engine.offers.materials import (
     CERTIFIED,

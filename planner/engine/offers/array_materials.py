@@ -8,14 +8,14 @@ from planner.engine.analysis.connections.cable_counts import MEDIA
 from planner.engine.analysis.connections.file_servers import needs_lan_connection
 from planner.engine.analysis.connections.port_speeds import array_link_speed, array_speed
 from planner.engine.analysis.connections.storage_paths import has_direct_cables
-from planner.engine.core.formatting import (
+from planner.engine.core.hardware.hosted_arrays import is_hosted
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.ownership import existing_array
+from planner.engine.core.text.formatting import (
     gbps,
     pluralize,
     storage_size,
 )
-from planner.engine.core.hosted_arrays import is_hosted
-from planner.engine.core.ownership import existing_array
-from planner.engine.core.plan import Plan
 from planner.engine.offers.connectors import port_type
 from planner.engine.offers.materials import (
     Material,

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.backup_storage import backup_tb, second_copy_tb
-from planner.engine.core.backup import sells_backup, sold_protection, without_backup_vm
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import total_load
+from planner.engine.core.workload.backup import sells_backup, sold_protection, without_backup_vm
+from planner.engine.core.workload.vms import total_load
 from planner.engine.offers.materials import Material, join_details
 from planner.engine.offers.other_servers import other_server
 from planner.engine.offers.schema import SidePurchase

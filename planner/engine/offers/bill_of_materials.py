@@ -7,15 +7,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import (
+from planner.engine.core.hardware.rooms import mirror_array, primary_arrays
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import Topic
+from planner.engine.core.running.ownership import existing_server, with_ownership
+from planner.engine.core.text.formatting import (
     WRITE_IN,
     gib,
     storage_size,
 )
-from planner.engine.core.guessed_hardware import Topic
-from planner.engine.core.ownership import existing_server, with_ownership
-from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import mirror_array, primary_arrays
 from planner.engine.offers.adapter_materials import adapter_lines
 from planner.engine.offers.array_materials import STORAGE_TYPES, array_line, host_port_details
 from planner.engine.offers.backup_materials import backup_lines

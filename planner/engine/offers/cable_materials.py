@@ -15,12 +15,12 @@ from planner.engine.analysis.connections.cables import device_at_other_end
 from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.analysis.connections.joining_links import CABLES_PER_LINK
 from planner.engine.analysis.connections.port_speeds import BMC_GBPS, port_speed
-from planner.engine.core.formatting import NARROW, WRITE_IN, gbps, number
 from planner.engine.core.grouping import by_key, common
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.ownership import with_ownership
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.running.ownership import with_ownership
+from planner.engine.core.text.formatting import NARROW, WRITE_IN, gbps, number
 from planner.engine.offers.connectors import OPEN_CONNECTOR, cable_type
 from planner.engine.offers.materials import OWNED, Material, join_details, not_set
 from planner.engine.offers.omitted_links import omitted_links

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from typing import Annotated, Any
 
-from planner.engine.core.money import MAX_CENTS
+from planner.engine.core.text.money import MAX_CENTS
 from planner.engine.schema.fields import Schema, convert_first
 
 

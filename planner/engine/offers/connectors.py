@@ -1,9 +1,9 @@
 """Chooses the connectors to order, so that new adapters, switches, arrays and cables fit."""
 
-from planner.engine.core.baseline import devices
-from planner.engine.core.formatting import WRITE_IN
-from planner.engine.core.host_ports import ports
+from planner.engine.core.hardware.host_ports import ports
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import devices
+from planner.engine.core.text.formatting import WRITE_IN
 
 RJ45, OPTICAL = "RJ45", "LC"
 OPEN_CONNECTOR = f"connector {WRITE_IN}"

@@ -5,8 +5,8 @@ from dataclasses import replace
 from datetime import date
 from itertools import islice
 
-from planner.engine.core.project_dates import Milestone
-from planner.engine.core.working_days import DAY, WorkingDays
+from planner.engine.core.dates.project_dates import Milestone
+from planner.engine.core.dates.working_days import DAY, WorkingDays
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.schedule import Calendar, PlannedPhase, calendar
 from planner.engine.offers.schema import Offer, Phase

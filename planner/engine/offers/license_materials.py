@@ -10,14 +10,14 @@ from planner.engine.analysis.capacity.licenses import (
     max_guests_by_node,
 )
 from planner.engine.analysis.capacity.owned_licenses import cores_for_growth, retires_servers
-from planner.engine.core.assumptions import has_assumed_growth
-from planner.engine.core.formatting import (
+from planner.engine.core.editing.assumptions import has_assumed_growth
+from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.text.formatting import (
     and_list,
     number,
     pluralize,
 )
-from planner.engine.core.labels import version_name
-from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.text.labels import version_name
 from planner.engine.offers.licenses import (
     CORES_IN_A_PACK,
     DESKTOPS,

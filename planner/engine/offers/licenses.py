@@ -8,9 +8,9 @@ from planner.engine.analysis.capacity.license_needs import LicenseNeed
 from planner.engine.analysis.capacity.licenses import desktops
 from planner.engine.analysis.capacity.owned_licenses import licensed_cluster, planned_shortfalls
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.guessed_hardware import owns_servers
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.guessed_hardware import owns_servers
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.offers.schema import Piece
 from planner.engine.schema.fields import Edition
 

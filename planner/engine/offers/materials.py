@@ -4,9 +4,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Literal, get_args
 
-from planner.engine.core.formatting import WRITE_IN, and_list
-from planner.engine.core.labels import version_name
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import WRITE_IN, and_list
+from planner.engine.core.text.labels import version_name
 from planner.engine.offers.schema import Piece, SidePurchase
 from planner.engine.schema import Hba, Nic, Node, StorageArray
 from planner.engine.schema.fields import Version

@@ -8,7 +8,7 @@ line's ``amounts_cents`` is (stay for 3 years, move for 3, stay for 5, move for 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.offers.licenses import DESKTOPS
 from planner.engine.offers.prices import (
     PriceLine,

@@ -14,8 +14,8 @@ from typing import Any
 
 from pydantic import ValidationError
 
-from planner.engine.core.maintenance_window import YEARS
-from planner.engine.core.money import MAX_CENTS
+from planner.engine.core.dates.maintenance_window import YEARS
+from planner.engine.core.text.money import MAX_CENTS
 from planner.engine.offers import schema
 from planner.engine.offers.client_request import ClientRequest
 from planner.engine.offers.payments import InvalidPaymentError, parse_payment_groups, unpaid_percent

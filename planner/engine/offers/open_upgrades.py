@@ -2,16 +2,16 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.baseline import Device, devices, existing_device
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
-from planner.engine.core.ownership import (
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import Device, devices, existing_device
+from planner.engine.core.running.ownership import (
     added_gpus,
     added_processors,
     existing_array,
     with_ownership,
 )
-from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.offers.materials import Group, Material
 from planner.engine.offers.schema import SidePurchase
 from planner.engine.offers.upgrades import UPGRADES

@@ -4,8 +4,8 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.pending_purchases import has_pending_purchases
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.pending_purchases import has_pending_purchases
 from planner.engine.offers.schema import Amounts, Offer, Phase, Price
 
 

@@ -8,10 +8,10 @@ from planner.engine.analysis.connections.cable_counts import CableKind, cable_co
 from planner.engine.analysis.connections.cabled_ports import BMC, CabledPort
 from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.analysis.failures.components import powered_components
-from planner.engine.core.baseline import existing_device, retired_devices
-from planner.engine.core.ownership import added_cards
 from planner.engine.core.paths import part_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import existing_device, retired_devices
+from planner.engine.core.running.ownership import added_cards
 from planner.engine.schema import ArrayPort, Hba, Nic, Node, StorageArray, Switch
 
 

@@ -3,9 +3,9 @@
 from dataclasses import replace
 
 from planner.engine.analysis.capacity.guessed_demands import is_too_small_without_guesses
-from planner.engine.core.guessed_hardware import Topic, guessed_hardware
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import Topic, guessed_hardware
 from planner.engine.offers.materials import (
     OWNED,
     Material,

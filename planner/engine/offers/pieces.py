@@ -8,17 +8,16 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from planner.engine.core.backup import sells_backup
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import TIMES, number
-from planner.engine.core.guessed_hardware import (
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.hardware.host_ports import is_direct, ports
+from planner.engine.core.hardware.link_speeds import suitable_model
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import (
     SERVER_SIZES,
     guessed_topics,
 )
-from planner.engine.core.hardware import model_name
-from planner.engine.core.host_ports import is_direct, ports
-from planner.engine.core.link_speeds import suitable_model
-from planner.engine.core.ownership import (
+from planner.engine.core.running.ownership import (
     added_gpus,
     added_processors,
     can_be_today,
@@ -26,7 +25,8 @@ from planner.engine.core.ownership import (
     existing_server,
     with_ownership,
 )
-from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import TIMES, number
+from planner.engine.core.workload.backup import sells_backup
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.licenses import CORES_IN_A_PACK, is_pack, license_pieces, single_licenses
 from planner.engine.offers.schema import Piece

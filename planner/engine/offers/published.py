@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, Literal
 
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.schema.field_info import STRICT
 from planner.engine.schema.fields import Date, Text
 

@@ -9,8 +9,13 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from planner.engine.analysis.failures.phrases import names_text
-from planner.engine.core.added_parts import is_uncertified
-from planner.engine.core.baseline import (
+from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.host_ports import physical_port
+from planner.engine.core.hardware.known_hardware.nodes import is_sold_used
+from planner.engine.core.hardware.known_hardware.tables import VENDOR_NAMES
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import is_uncertified
+from planner.engine.core.running.baseline import (
     Device,
     devices,
     existing_device,
@@ -19,14 +24,9 @@ from planner.engine.core.baseline import (
     with_renames_recorded,
     without_baseline,
 )
-from planner.engine.core.formatting import and_list, gbps, gib, number, pluralize, storage_size
-from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import physical_port
-from planner.engine.core.known_hardware.nodes import is_sold_used
-from planner.engine.core.known_hardware.tables import VENDOR_NAMES
-from planner.engine.core.labels import lower_first
-from planner.engine.core.ownership import with_ownership
-from planner.engine.core.plan import Plan
+from planner.engine.core.running.ownership import with_ownership
+from planner.engine.core.text.formatting import and_list, gbps, gib, number, pluralize, storage_size
+from planner.engine.core.text.labels import lower_first
 from planner.engine.offers.backup_materials import backup_lines
 from planner.engine.offers.bill_of_materials import (
     adds_domain_controller,

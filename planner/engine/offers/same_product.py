@@ -9,7 +9,7 @@ from dataclasses import replace
 from itertools import combinations, product
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import ports
+from planner.engine.core.hardware.host_ports import ports
 from planner.engine.core.plan import Plan
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.pieces import Hardware, hardware, server_piece, switch_piece

@@ -5,8 +5,8 @@ import math
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from planner.engine.core.dates.working_days import DAY, MONDAY_TO_FRIDAY
 from planner.engine.core.plan import Plan
-from planner.engine.core.working_days import DAY, MONDAY_TO_FRIDAY
 from planner.engine.offers.schema import MoveWave, Offer, Phase
 
 WEEK = 7 * DAY

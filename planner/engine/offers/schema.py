@@ -11,7 +11,7 @@ from typing import Annotated, Any, ClassVar, Literal, NamedTuple
 
 from pydantic import Field
 
-from planner.engine.core.money import MAX_CENTS, WITHOUT_CENTS
+from planner.engine.core.text.money import MAX_CENTS, WITHOUT_CENTS
 from planner.engine.offers.cents import Cents, Money
 from planner.engine.offers.client_request import ClientRequest
 from planner.engine.offers.name_keywords import PhaseKind, implies_bundled, infer_phase_kinds

@@ -7,7 +7,7 @@ so changing them changes what stored offers promise. With a ``scope``, they remo
 import re
 from dataclasses import dataclass
 
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.formatting import and_list
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.name_keywords import PhaseKind, infer_phase_kinds
 from planner.engine.offers.schema import Offer, Phase

@@ -4,15 +4,15 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.engine.analysis.capacity.storage_pool import drive_roles
-from planner.engine.core.formatting import (
+from planner.engine.core.hardware.known_hardware.nodes import is_sold_used
+from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import (
     TIMES,
     choice,
     gib,
     tb,
 )
-from planner.engine.core.known_hardware.nodes import is_sold_used
-from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import has_only_physical
+from planner.engine.core.workload.vm_origins import has_only_physical
 from planner.engine.offers.materials import (
     OWNED,
     Material,

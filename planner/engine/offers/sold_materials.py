@@ -6,10 +6,10 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from math import ceil
 
-from planner.engine.core.backup import Retention, sold_protection, sold_retention
-from planner.engine.core.formatting import TIMES, number
-from planner.engine.core.ownership import can_be_today, with_ownership
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.ownership import can_be_today, with_ownership
+from planner.engine.core.text.formatting import TIMES, number
+from planner.engine.core.workload.backup import Retention, sold_protection, sold_retention
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.license_materials import pack_lines
 from planner.engine.offers.licenses import CORES_IN_A_PACK, is_pack

@@ -16,11 +16,11 @@ from planner.engine.analysis.connections.switch_networks import (
     needs_flow_control,
     switch_mtu,
 )
-from planner.engine.core.formatting import NARROW, and_list, gbps, number, pluralize
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.link_speeds import suitable_model
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.link_speeds import suitable_model
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.text.formatting import NARROW, and_list, gbps, number, pluralize
 from planner.engine.offers.connectors import connector, fits, port_type
 from planner.engine.offers.materials import Material, join_details
 from planner.engine.offers.pieces import priced_ports

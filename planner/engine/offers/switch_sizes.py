@@ -13,11 +13,11 @@ from planner.engine.analysis.connections.cable_counts import (
 from planner.engine.analysis.connections.joining_links import CABLES_PER_LINK
 from planner.engine.analysis.connections.port_speeds import port_speed
 from planner.engine.analysis.connections.switch_networks import linked_groups
-from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
-from planner.engine.core.link_speeds import ports_on
+from planner.engine.core.hardware.link_speeds import ports_on
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import is_client_hardware
 from planner.engine.offers.omitted_links import omitted_links
 from planner.engine.schema import Switch
 

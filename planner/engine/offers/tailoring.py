@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from planner.engine.core.backup import sells_backup
-from planner.engine.core.baseline import retired_devices
-from planner.engine.core.health import serious_faults
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import retired_devices
+from planner.engine.core.running.health import serious_faults
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.workload.backup import sells_backup
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.phases import (

@@ -10,8 +10,8 @@ from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
-from planner.engine.core.project_dates import ProjectDates
-from planner.engine.core.working_days import DAY, MONDAY_TO_FRIDAY, WorkingDays
+from planner.engine.core.dates.project_dates import ProjectDates
+from planner.engine.core.dates.working_days import DAY, MONDAY_TO_FRIDAY, WorkingDays
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.schedule import PlannedPhase, calendar, migration_phase_index, weeks_of
 from planner.engine.offers.schema import CHANGE_PLAN, Offer, Phase

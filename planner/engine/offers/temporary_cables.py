@@ -8,8 +8,8 @@ from collections import Counter
 from planner.engine.analysis.connections.cable_counts import CableKind
 from planner.engine.analysis.connections.port_speeds import switch_speed
 from planner.engine.analysis.new_cluster import is_new_cluster
-from planner.engine.core.baseline import existing_device, retired_devices
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import existing_device, retired_devices
 
 
 def temporary_cables(plan: Plan) -> Counter[CableKind]:

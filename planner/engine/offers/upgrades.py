@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.engine.core.formatting import WRITE_IN, choice, number, pluralize
-from planner.engine.core.hardware import model_name
-from planner.engine.core.host_ports import physical_port
-from planner.engine.core.kept_hosts import kept_hosts, needs_boot_drives
-from planner.engine.core.ownership import (
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.hardware.host_ports import physical_port
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts, needs_boot_drives
+from planner.engine.core.running.ownership import (
     added_capacity_gib,
     added_cards,
     added_controllers,
@@ -14,7 +14,7 @@ from planner.engine.core.ownership import (
     added_memory_gib,
     added_processors,
 )
-from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import WRITE_IN, choice, number, pluralize
 from planner.engine.offers.schema import Piece
 from planner.engine.schema import Hba, Nic, Node, StorageArray
 

@@ -11,13 +11,13 @@ from planner.engine.analysis.network_layout.proposed_addresses import (
 )
 from planner.engine.analysis.new_cluster import is_new_cluster, replaces_all_servers
 from planner.engine.change_plan.upgrade_methods import preferred_method
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import DEVICE_LISTS, retired_devices
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import Names, PartIndex, Position, names_at, part_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.purchase_marking import with_upgrades_marked
 from planner.engine.core.references import reference_faults
-from planner.engine.core.value_changes import changes
+from planner.engine.core.running.baseline import DEVICE_LISTS, retired_devices
+from planner.engine.core.running.purchase_marking import with_upgrades_marked
 from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.designer.design import as_entered
 from planner.engine.offers.licenses import single_licenses

@@ -8,12 +8,12 @@ from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
 from planner.engine.analysis.failures.phrases import names_text
-from planner.engine.core.formatting import gbps, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import guessed_topics
-from planner.engine.core.labels import version_name
-from planner.engine.core.ownership import added_cards, with_ownership
 from planner.engine.core.plan import VERSIONS, Plan, at_least
+from planner.engine.core.running.guessed_hardware import guessed_topics
+from planner.engine.core.running.ownership import added_cards, with_ownership
+from planner.engine.core.text.formatting import gbps, pluralize
+from planner.engine.core.text.labels import version_name
 from planner.engine.designer.port_layout import FAST_GBPS
 from planner.engine.recommendation.costs import is_datacenter_cheaper
 from planner.engine.recommendation.goals import EXTENDED_SUPPORT

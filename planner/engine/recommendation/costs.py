@@ -7,12 +7,12 @@ the proportions matter. They are estimates, not taken from any vendor's price li
 from collections.abc import Sequence
 
 from planner.engine.analysis.capacity.owned_licenses import in_edition
-from planner.engine.core.added_parts import cards_of
-from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import gib_to_tb
-from planner.engine.core.ownership import added_cards, with_ownership
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import cards_of
+from planner.engine.core.running.ownership import added_cards, with_ownership
+from planner.engine.core.text.formatting import gib_to_tb
 from planner.engine.offers.licenses import CORES_IN_A_PACK, is_pack, single_licenses
 from planner.engine.offers.pieces import MEDIA, Hardware, hardware
 from planner.engine.offers.schema import Piece

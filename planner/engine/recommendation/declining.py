@@ -4,9 +4,9 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.labels import lower_first
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import lower_first
 from planner.engine.recommendation.change import RecommendedChange
 from planner.engine.recommendation.goals import SLOW_PAIR
 from planner.engine.recommendation.trial import Trial, fault_key

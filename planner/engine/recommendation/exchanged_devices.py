@@ -8,10 +8,10 @@ it is now. What differs is merged into the change, in which the user's own value
 from collections.abc import Callable, Sequence
 
 from planner.engine.analysis.new_cluster import replaces_all_servers
-from planner.engine.core.baseline import DEVICE_LISTS, Device
-from planner.engine.core.corrections import rename_at_once
 from planner.engine.core.paths import part_at
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.running.baseline import DEVICE_LISTS, Device
+from planner.engine.core.running.corrections import rename_at_once
 from planner.engine.designer.kept_or_new import new_devices_of, predecessors
 from planner.engine.designer.planned_changes import ChangeError
 from planner.engine.designer.suggestions import as_requested, merge_suggestions

@@ -14,9 +14,9 @@ from dataclasses import replace
 from itertools import takewhile
 
 from planner.engine.analysis.capacity.memory import memory_after_failures
-from planner.engine.core.assumptions import has_assumed_growth
-from planner.engine.core.formatting import gib, pluralize
+from planner.engine.core.editing.assumptions import has_assumed_growth
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib, pluralize
 from planner.engine.recommendation.change import RecommendedChange, Step
 from planner.engine.recommendation.premises import (
     SIZE_RULES,

@@ -4,8 +4,8 @@ from collections.abc import Collection
 from dataclasses import dataclass
 
 from planner.engine.analysis.network_atc import uses_network_atc
-from planner.engine.core.baseline import devices
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import devices
 from planner.engine.recommendation.server_age import is_past_upgrading
 from planner.engine.recommendation.urgency import needs_change
 from planner.engine.rules import Finding, Report

@@ -3,13 +3,13 @@
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.failures.current_faults import already_down
 from planner.engine.analysis.failures.effects import Outage
-from planner.engine.core.formatting import date, pluralize
-from planner.engine.core.guessed_hardware import guessed_topics
-from planner.engine.core.health import current_faults, fault_heading, was_found_healthy
-from planner.engine.core.open_cabling import (
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import guessed_topics
+from planner.engine.core.running.health import current_faults, fault_heading, was_found_healthy
+from planner.engine.core.running.open_cabling import (
     switch_questions,
 )
-from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import date, pluralize
 from planner.engine.recommendation.urgency import needs_change
 from planner.engine.rules import Level, Report
 from planner.engine.rules.causes import CARDS

@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Sequence
 
 from planner.engine.analysis.capacity.guessed_demands import with_eased_growth
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import gib
-from planner.engine.core.guessed_hardware import has_guessed_controllers
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import path, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import has_guessed_controllers
+from planner.engine.core.text.formatting import gib
 from planner.engine.offers.licenses import single_licenses
 from planner.engine.recommendation.change import Premise
 from planner.engine.recommendation.remedies.capacity import (

@@ -4,10 +4,10 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from planner.engine.analysis.capacity.license_needs import MAX_STANDARD_SETS
-from planner.engine.core.baseline import retired_devices
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.running.baseline import retired_devices
+from planner.engine.core.text.formatting import and_list
 from planner.engine.offers.licenses import is_pack, single_licenses
 from planner.engine.offers.pieces import hardware, priced_ports
 from planner.engine.recommendation.change import RecommendedChange

@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
-from planner.engine.core.guessed_hardware import SERVER_SIZES, guessed_topics, owns_servers
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.guessed_hardware import SERVER_SIZES, guessed_topics, owns_servers
 from planner.engine.designer.port_traffic import has_direct_nics
 from planner.engine.recommendation.change import RecommendedChange, Step
 from planner.engine.recommendation.remedies.fast_network import renew_network

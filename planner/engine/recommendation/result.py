@@ -11,9 +11,9 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.guesses import OpenGuess, open_guesses
 from planner.engine.change_plan.guesses.headroom import with_headroom
 from planner.engine.core.faults import check_choice
-from planner.engine.core.health import describe_fault, remedy_for, serious_faults
-from planner.engine.core.pending_purchases import with_marks
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.health import describe_fault, remedy_for, serious_faults
+from planner.engine.core.running.pending_purchases import with_marks
 from planner.engine.offers.purchases import purchases
 from planner.engine.recommendation.change import RecommendedChange, Step
 from planner.engine.recommendation.considerations import Consideration, considerations

@@ -9,11 +9,11 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from functools import partial
 
+from planner.engine.core.editing.renaming import respell_references
 from planner.engine.core.faults import check_choice
-from planner.engine.core.pending_purchases import as_change
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults
-from planner.engine.core.renaming import respell_references
+from planner.engine.core.running.pending_purchases import as_change
 from planner.engine.recommendation.change import RecommendedChange
 from planner.engine.recommendation.completion import (
     complete_change,

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from planner.engine.analysis.failures.phrases import names_text
-from planner.engine.core.known_hardware.nodes import is_old
+from planner.engine.core.hardware.known_hardware.nodes import is_old
 from planner.engine.core.plan import Plan, at_least
 
 

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.change_plan.kept_hosts.turns import planned_turns
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.ownership import added_memory_gib
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.running.ownership import added_memory_gib
 from planner.engine.rules import check
 
 

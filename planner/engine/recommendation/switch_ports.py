@@ -8,9 +8,9 @@ from dataclasses import replace
 
 from planner.engine.analysis.connections.cabled_ports import cabled_ports
 from planner.engine.analysis.connections.port_numbers import ports_by_switch, with_port_numbers
-from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts, parts_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.assumptions import assume_changes
 from planner.engine.designer.port_patterns import PORTS
 from planner.engine.schema import ArrayPort, Hba, Nic

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.engine.core.formatting import gib
+from planner.engine.core.text.formatting import gib
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.new_servers import is_node_count_free
 from planner.engine.designer.node_copies import with_node_count

@@ -2,9 +2,9 @@
 
 from planner.engine.analysis.capacity.storage_need import sizes_after_retirement
 from planner.engine.analysis.capacity.volume_space import volume_spaces
-from planner.engine.core.guessed_hardware import guessed_topics
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import guessed_topics
 from planner.engine.rules import Finding
 from planner.engine.rules.report import FAULTS
 

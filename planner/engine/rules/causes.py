@@ -13,9 +13,9 @@ from planner.engine.analysis.connections.storage_paths import (
 )
 from planner.engine.analysis.failures.single_points import single_points
 from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.standby import active_ports
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import active_ports
 from planner.engine.rules.base import array_subject
 from planner.engine.rules.checks.failures.survival import teams_on_one_switch
 from planner.engine.rules.queries.storage import SWITCHED_TYPES

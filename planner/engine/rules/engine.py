@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from operator import attrgetter
 
-from planner.engine.core.accepted_findings import subject_state
 from planner.engine.core.caching import latest_per_plan
+from planner.engine.core.dates.lifecycle import last_lifecycle_change
+from planner.engine.core.editing.accepted_findings import subject_state
+from planner.engine.core.editing.renaming import respell_references
 from planner.engine.core.faults import ArgumentError
-from planner.engine.core.formatting import join_names
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import last_lifecycle_change
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import respell_references
-from planner.engine.core.subject_labels import open_question_text
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.text.subject_labels import open_question_text
 from planner.engine.rules.base import PACK_DATE, RULES, Level, Problem, Rule, Unknown
 from planner.engine.rules.checks.operations.health import HEALTH_RULES
 from planner.engine.rules.finding_order import order_by_cause

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 
 from planner.engine.analysis.connections.storage_paths import storage_ports
 from planner.engine.analysis.failures.single_points import single_points, storage_network_points
-from planner.engine.core.host_ports import ports
+from planner.engine.core.hardware.host_ports import ports
 from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.rules.queries.network import carrying

@@ -3,9 +3,9 @@
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from planner.engine.core.formatting import and_list, join_names
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, join_names
 from planner.engine.rules.base import Problem, Unknown
 from planner.engine.schema import Node
 

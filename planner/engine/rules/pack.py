@@ -7,7 +7,7 @@ import hashlib
 from functools import cache
 from pathlib import Path
 
-from planner.engine.core.lifecycle import last_lifecycle_change
+from planner.engine.core.dates.lifecycle import last_lifecycle_change
 from planner.engine.rules.base import PACK_DATE
 from planner.paths import PACKAGE, source_files
 

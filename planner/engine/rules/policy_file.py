@@ -6,7 +6,7 @@ from difflib import get_close_matches
 from typing import Any
 
 from planner.engine.core.faults import FieldFault, InputError
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.formatting import and_list
 from planner.engine.rules.base import RULES, Level
 from planner.engine.rules.team_policy import TeamPolicy
 

@@ -1,7 +1,7 @@
 """Identifies the findings that hold only if a running cluster's ports are used as assumed."""
 
-from planner.engine.core.guessed_hardware import has_guessed_layout
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import has_guessed_layout
 from planner.engine.rules.causes import nodes_of
 from planner.engine.rules.report import Finding
 

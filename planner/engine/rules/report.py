@@ -12,7 +12,7 @@ from planner.engine.analysis.capacity.guessed_demands import eased, with_easing_
 from planner.engine.core.faults import check_choice
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
-from planner.engine.core.subject_labels import question_key, subject_label
+from planner.engine.core.text.subject_labels import question_key, subject_label
 from planner.engine.rules.base import Level, Rule
 from planner.engine.rules.causes import group_by_cause
 from planner.engine.rules.fixes import fixes_for

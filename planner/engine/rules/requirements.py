@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 
 from planner.engine.analysis.requirements import Answer, AnsweredRequirement, answer_requirement
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.rules.base import RULES, Level
 from planner.engine.rules.report import GRAVE, Report
 from planner.engine.schema import Requirement

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import format_rounded
-from planner.engine.core.labels import version_name
 from planner.engine.core.paths import path
 from planner.engine.core.plan import VERSIONS, Plan, at_least
+from planner.engine.core.text.formatting import format_rounded
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules.base import Problem, Unknown
 from planner.engine.schema import Vm
 from planner.engine.schema.fields import Version

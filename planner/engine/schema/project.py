@@ -57,7 +57,7 @@ class AcceptedFinding:
     """A finding that has been accepted, either permanently or until the date in ``until``.
 
     ``state`` records the state of the finding's subject at the time of acceptance (see
-    ``core.accepted_findings.subject_state``). The acceptance ends when that state changes.
+    ``core.editing.accepted_findings.subject_state``). The acceptance ends when that state changes.
     """
 
     rule: Name = required("Rule")

@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from planner.engine.core.formatting import format_rounded, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import format_rounded, pluralize
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import CapacityPolicy
 from planner.engine.sizing.counted_vms import CountedVms

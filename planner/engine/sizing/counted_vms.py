@@ -3,9 +3,9 @@
 from dataclasses import dataclass
 
 from planner.engine.analysis.capacity.licenses import needs_rights
-from planner.engine.core.appliance_names import WITH_VMWARE, is_appliance, may_be_appliance
-from planner.engine.core.formatting import and_list
-from planner.engine.core.guest_os import is_desktop
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.workload.appliance_names import WITH_VMWARE, is_appliance, may_be_appliance
+from planner.engine.core.workload.guest_os import is_desktop
 from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.importers.vms.scenario import scenario_after_import
 from planner.engine.importers.vms.selection import ImportChoices, exclusion_check

@@ -8,8 +8,8 @@ from typing import Any, Literal
 
 from planner.engine import plan_json
 from planner.engine.core.faults import ArgumentError, InputError, check_choice
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.importers.import_report import ImportReport
 from planner.engine.importers.server_list import ServerOffer, read_servers
 from planner.engine.importers.vms.files import read_inventory

@@ -15,8 +15,8 @@ from planner.engine.analysis.capacity.licenses import (
     with_growth,
 )
 from planner.engine.analysis.capacity.owned_licenses import shortfalls
-from planner.engine.core.ownership import with_ownership
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.ownership import with_ownership
 from planner.engine.schema import Node, Vm
 from planner.engine.schema.fields import Edition
 from planner.engine.sizing.node_count import Workload, in_sites, nodes_up

@@ -31,8 +31,8 @@ from planner.engine.analysis.placement.model import (
 )
 from planner.engine.analysis.placement.node_capacity import NodeCapacity
 from planner.engine.analysis.placement.packing import pack_vms
-from planner.engine.core.formatting import format_rounded
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import format_rounded
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.rules.checks.nodes.nodes import (
     MAX_NODES,

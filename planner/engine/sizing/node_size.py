@@ -7,16 +7,16 @@ from math import ceil
 
 from planner.engine.analysis.capacity.memory import node_memory
 from planner.engine.analysis.new_cluster import replaces_all_servers
-from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.known_hardware.nodes import (
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.known_hardware.nodes import (
     max_offered_memory_gib,
     offered_cores,
     usable_memory_slots,
 )
+from planner.engine.core.hardware.rooms import rooms_of
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import rooms_of
 from planner.engine.schema import Node, Processor
 from planner.engine.sizing.node_count import (
     THREADS_PER_CORE,

@@ -5,8 +5,8 @@ from typing import Any
 
 from planner.engine.analysis.capacity.license_needs import MAX_STANDARD_SETS
 from planner.engine.analysis.capacity.licenses import RIGHTS_OF_STANDARD
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.known_hardware.nodes import (
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.known_hardware.nodes import (
     fitting_sockets,
     known_cores,
     max_offered_memory_gib,

@@ -1,6 +1,6 @@
 """Checks a workload against the limits of one plan, before anything is designed for it."""
 
-from planner.engine.core.assumptions import assumed_fields
+from planner.engine.core.editing.assumptions import assumed_fields
 from planner.engine.core.limits import (
     MAX_PRINT_VIEW_VMS,
     MAX_PRINT_VIEW_VOLUMES,

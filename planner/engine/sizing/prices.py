@@ -5,7 +5,7 @@ from calendar import monthrange
 from dataclasses import dataclass, replace
 from typing import Any, Literal
 
-from planner.engine.core.formatting import MONTHS
+from planner.engine.core.text.formatting import MONTHS
 from planner.engine.sizing.licenses import LicensePrices
 
 DAYS_CURRENT = 180  # age after which a price should be looked up again

@@ -11,9 +11,9 @@ from planner.engine.analysis.placement.model import Placement, vm_instances
 from planner.engine.analysis.placement.placement import place_all_with_growth
 from planner.engine.analysis.several_clusters import names_in_use
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_node_names, with_hosts_retired
-from planner.engine.core.name_series import free_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_node_names, with_hosts_retired
+from planner.engine.core.text.name_series import free_names
 from planner.engine.schema import Vm
 from planner.engine.sizing.node_count import in_sites
 from planner.engine.sizing.node_size import FIRST_NODE

@@ -7,10 +7,10 @@ from heapq import heappop, heappush
 from typing import NamedTuple
 
 from planner.engine.analysis.capacity.license_needs import with_windows
-from planner.engine.core.formatting import format_rounded, pluralize
-from planner.engine.core.known_hardware.nodes import fitting_sockets
-from planner.engine.core.known_hardware.processors import find_processor
+from planner.engine.core.hardware.known_hardware.nodes import fitting_sockets
+from planner.engine.core.hardware.known_hardware.processors import find_processor
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import format_rounded, pluralize
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.schema import Node, Processor
 from planner.engine.schema.fields import Edition

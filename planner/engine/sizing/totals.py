@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from string import ascii_uppercase
 
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import is_average_vm
+from planner.engine.core.workload.vms import is_average_vm
 from planner.engine.schema import Vm, VmDisk
 from planner.engine.sizing.node_count import Size, Workload
 

@@ -7,7 +7,7 @@ from itertools import filterfalse
 from string import digits
 
 from planner.engine.analysis.capacity.saved_state import saved_state_gib
-from planner.engine.core.vms import split_by_volume
+from planner.engine.core.workload.vms import split_by_volume
 from planner.engine.schema import Vm
 
 SIMILAR_LOAD = 1.25  # up to this multiple of the even load, a volume still counts as evenly loaded

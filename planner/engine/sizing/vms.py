@@ -2,8 +2,8 @@
 
 from collections.abc import Iterable, Iterator
 
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import POWER, RUNNING, ImportChoices, exclusion_check

@@ -8,10 +8,10 @@ from collections.abc import Mapping
 from math import ceil, floor, inf
 
 from planner.engine.analysis.capacity.saved_state import saved_state_gib
+from planner.engine.core.hardware.rooms import rooms_of
 from planner.engine.core.limits import MAX_VOLUMES
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import GB_PER_GIB
-from planner.engine.core.rooms import rooms_of
+from planner.engine.core.text.quantities import GB_PER_GIB
 from planner.engine.schema import CapacityPolicy, Drive
 from planner.engine.sizing.pool import Pool, Resiliency
 from planner.engine.sizing.vm_volumes import SIMILAR_LOAD, place_vms, stored_gib

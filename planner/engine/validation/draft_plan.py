@@ -12,11 +12,11 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping
 from contextlib import suppress
 
 from planner.engine import plan_json, sandbox
-from planner.engine.core.formatting import join_names
-from planner.engine.core.known_hardware.processors import find_processor
-from planner.engine.core.labels import VERSION_WORDS
-from planner.engine.core.ownership import as_today
+from planner.engine.core.hardware.known_hardware.processors import find_processor
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.running.ownership import as_today
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import VERSION_WORDS
 from planner.engine.importers.cluster_report.model_names import plain_model, plain_processor
 from planner.engine.importers.cluster_report.nodes import DISK_BUSES, MEDIA, PROCESSORS
 from planner.engine.importers.cluster_report.platform import version_of_build

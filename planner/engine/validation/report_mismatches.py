@@ -9,10 +9,10 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import join_names
-from planner.engine.core.labels import choices
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import choices
 from planner.engine.schema import Node
 from planner.engine.schema.fields import Version
 from planner.engine.validation.report import ReportedNode, ValidationReport

@@ -8,19 +8,19 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from planner.engine.analysis.placement.model import instance_names
-from planner.engine.core.appliance_names import (
+from planner.engine.core.caching import once_per_plan
+from planner.engine.core.editing.assumptions import without_stale_assumptions
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.plan import Plan, with_migration
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.appliance_names import (
     has_appliance_name,
     is_appliance,
     may_be_appliance,
     may_be_vcenter,
 )
-from planner.engine.core.assumptions import without_stale_assumptions
-from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.plan import Plan, with_migration
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.vms import vm_by_name
+from planner.engine.core.workload.vms import vm_by_name
 from planner.engine.schema import RetiredVm, Vm, VmDisk, VmNic
 from planner.engine.vm_moves.choices import choices_of, source_platform
 

@@ -5,10 +5,10 @@ from typing import Literal
 
 from planner.engine.analysis.waves import usual_wave_size
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.computer_names import computer_name
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import migrated_rows, rows_of
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.computer_names import computer_name
+from planner.engine.core.workload.vm_origins import migrated_rows, rows_of
 from planner.engine.importers.vms.scenario import HYPER_V_TOOL
 from planner.engine.schema import MigrationChoices
 from planner.engine.schema.migration import Method

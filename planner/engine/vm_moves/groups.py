@@ -13,8 +13,8 @@ from fnmatch import translate
 from typing import NamedTuple
 
 from planner.engine.analysis.waves import ORDER, MoveGroup
-from planner.engine.core.appliance_names import BACKUP, VMWARE_OWN
 from planner.engine.core.grouping import by_key
+from planner.engine.core.workload.appliance_names import BACKUP, VMWARE_OWN
 from planner.engine.importers.application_list import ListedVm
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.schema import Application

@@ -2,8 +2,8 @@
 
 import re
 
-from planner.engine.core.appliance_names import BACKUP
-from planner.engine.core.guest_os import WINDOWS_10, WINDOWS_2012_R2, parse_guest_os
+from planner.engine.core.workload.appliance_names import BACKUP
+from planner.engine.core.workload.guest_os import WINDOWS_10, WINDOWS_2012_R2, parse_guest_os
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.schema.migration import Method
 from planner.engine.vm_moves.choices import Platform

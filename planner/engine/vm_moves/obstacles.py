@@ -5,7 +5,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guest_os import (
+from planner.engine.core.plan import at_least
+from planner.engine.core.workload.guest_os import (
     NT4,
     WINDOWS_2000,
     WINDOWS_2003,
@@ -14,7 +15,6 @@ from planner.engine.core.guest_os import (
     Numbers,
     parse_guest_os,
 )
-from planner.engine.core.plan import at_least
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.rules.checks.vms.guest_systems import supported_hosts
 from planner.engine.rules.vm_limits import MAX_VHDX_GIB

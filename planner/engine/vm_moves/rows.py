@@ -3,8 +3,8 @@
 from typing import Any, get_args
 
 from planner.engine.analysis.waves import DOMAIN_CONTROLLERS, is_domain_controller
-from planner.engine.core.vm_origins import origin_of
-from planner.engine.core.vms import has_shared_disk
+from planner.engine.core.workload.vm_origins import origin_of
+from planner.engine.core.workload.vms import has_shared_disk
 from planner.engine.importers.vms.inventory import SourceDisk, SourceNic, SourceVm, Trait
 from planner.engine.schema import Vm, VmSource
 

@@ -10,10 +10,10 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import get_args
 
+from planner.engine.core.editing.renaming import remove_references
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults
-from planner.engine.core.renaming import remove_references
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.schema import Directory, Storage, Vm

@@ -12,8 +12,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from fractions import Fraction
 
-from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.price_list import ListedPrice
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.importers.vms.inventory import SourceHost
 from planner.engine.sizing.licenses import exact, round_half_up
 from planner.engine.sizing.prices import VMWARE, Price

@@ -5,11 +5,11 @@ from dataclasses import dataclass, field, replace
 from typing import Self
 
 from planner.engine.analysis.placement.model import instance_names
-from planner.engine.core.appliance_names import WITH_VMWARE, is_appliance
+from planner.engine.core.editing.renaming import remove_references
 from planner.engine.core.plan import Plan, with_migration
 from planner.engine.core.references import reference_faults
-from planner.engine.core.renaming import remove_references
-from planner.engine.core.vm_origins import rows_of
+from planner.engine.core.workload.appliance_names import WITH_VMWARE, is_appliance
+from planner.engine.core.workload.vm_origins import rows_of
 from planner.engine.importers.vms.import_history import ImportedVm
 from planner.engine.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.engine.importers.vms.merge import MergeResult, merge_inventory, vm_keys

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from planner.engine.change_plan import ChangePlan, Task
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.wave_timing import copy_minutes
-from planner.engine.core.formatting import date, hours
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import date, hours
 from planner.engine.vm_moves.choices import source_platform
 from planner.engine.vm_moves.methods import METHODS, MoveMethod, method_for
 

@@ -7,7 +7,7 @@ from functools import cached_property
 from planner.engine.analysis.capacity.owned_licenses import divide_licenses
 from planner.engine.core.plan import Plan
 from planner.engine.core.price_list import ListedPrice
-from planner.engine.core.vm_origins import rows_of
+from planner.engine.core.workload.vm_origins import rows_of
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.importers.vms.inventory import SourceHost, SourceVm
 from planner.engine.schema import Node, Processor, Storage

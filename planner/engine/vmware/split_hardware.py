@@ -6,12 +6,12 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.core.baseline import devices
 from planner.engine.core.grouping import common
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
-from planner.engine.core.ownership import added_memory_gib, existing_array, existing_server
 from planner.engine.core.paths import change_part, path, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import devices
+from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts
+from planner.engine.core.running.ownership import added_memory_gib, existing_array, existing_server
 from planner.engine.designer.answering import answers_of, change_answers, first_design
 from planner.engine.designer.host_nodes import ANY_NODE
 from planner.engine.designer.questions.cards import NodeCards, cards_of

@@ -4,8 +4,8 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from planner.engine.analysis.placement.model import instance_names
-from planner.engine.core.kept_hosts import described_hosts
 from planner.engine.core.plan import Plan, with_migration
+from planner.engine.core.running.kept_hosts import described_hosts
 from planner.engine.importers.vms.inventory import Inventory
 from planner.engine.importers.vms.old_hosts import HostNames, hosts_in_use
 from planner.engine.schema import Application, MigrationChoices, OldHost, OwnWork

@@ -5,9 +5,9 @@ import re
 from collections.abc import Iterable, Iterator
 
 from planner.engine.change_plan import ChangePlan, Task
-from planner.engine.core.formatting import date
-from planner.engine.core.project_dates import Milestone
-from planner.engine.core.working_days import DAY
+from planner.engine.core.dates.project_dates import Milestone
+from planner.engine.core.dates.working_days import DAY
+from planner.engine.core.text.formatting import date
 from planner.engine.schema.fields import printable_text
 from planner.engine.vmware.listed_waves import ListedWave, kept_host_notes, listed_waves
 

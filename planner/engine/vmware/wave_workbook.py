@@ -8,9 +8,9 @@ from planner.engine.analysis.unnamed_vms import describe_vms, unnamed_vms
 from planner.engine.change_plan import ChangePlan, Task
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.wave_members import WaveMember
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import hours
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import hours
 from planner.engine.importers.table_export import ExportTable, write_workbook
 from planner.engine.vm_moves.methods import METHODS
 from planner.engine.vm_moves.obstacles import OBSTACLES, ObstacleLevel

@@ -4,8 +4,12 @@ import enum
 
 from django.db.models import Model
 
-from planner.engine.core.client_names import normalize_client_name, same_client, without_legal_form
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.client_names import (
+    normalize_client_name,
+    same_client,
+    without_legal_form,
+)
 from planner.models import (
     Export,
     Guest,

@@ -4,8 +4,8 @@ import hashlib
 from collections.abc import Sequence
 
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.core.formatting import hours
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import hours
 from planner.engine.documents.proposal.dated_work import OptionWork
 from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.documents.proposal.wave_summary import planned_waves_of

@@ -6,9 +6,9 @@ from typing import get_args
 
 from planner.engine.analysis.waves import MIB_PER_GIB
 from planner.engine.change_plan.new_cluster.fixed_waves import edited_waves
-from planner.engine.core.maintenance_window import MAX_OPEN_MINUTES, MIN_HOURS, YEARS
+from planner.engine.core.dates.maintenance_window import MAX_OPEN_MINUTES, MIN_HOURS, YEARS
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import GB_PER_GIB
+from planner.engine.core.text.quantities import GB_PER_GIB
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.sources import with_sources
 from planner.engine.offers.offer_json import InvalidOfferError

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from planner.engine.analysis.waves import MoveGroup, join_groups
-from planner.engine.core.guest_os import parse_guest_os
+from planner.engine.core.workload.guest_os import parse_guest_os
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.schema import Application
 from planner.engine.vm_moves.groups import DATABASE, Separation, Unit, group_vms, moves_last

@@ -9,8 +9,8 @@ from django.utils import timezone
 from planner.engine.analysis.placement.model import instance_names
 from planner.engine.analysis.waves import VMS_IN_WAVE, Wave
 from planner.engine.change_plan.new_cluster.wave_names import PILOT, numbered_names
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.scenario import is_from_hyper_v

@@ -6,7 +6,7 @@ from datetime import timedelta
 from django.utils import timezone
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.project_dates import (
+from planner.engine.core.dates.project_dates import (
     FinishedTask,
     OfferProgress,
     OptionProgress,

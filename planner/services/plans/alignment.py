@@ -5,10 +5,10 @@ from dataclasses import dataclass, replace
 
 from django.db import transaction
 
-from planner.engine.core.assumptions import confirm_edited, follow_assumed
+from planner.engine.core.editing.assumptions import confirm_edited, follow_assumed
+from planner.engine.core.editing.rename_detection import apply_renames, moved_paths
 from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import apply_renames, moved_paths
 from planner.engine.designer.shared_workload import follow_workload, has_same_workload
 from planner.models import Plan as PlanRow, User
 from planner.services.plans.designing import is_committed

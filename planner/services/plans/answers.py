@@ -6,8 +6,8 @@ from typing import NamedTuple
 from django.db import transaction
 
 from planner.engine.change_plan.differences import differences
-from planner.engine.core.corrections import apply_corrections
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.designer.answered_facts import split_answers, with_answers
 from planner.engine.designer.corrected_changes import with_corrected_hardware
 from planner.models import Action, Plan as PlanRow, User

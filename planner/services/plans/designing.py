@@ -8,7 +8,7 @@ Updates from before ``Plan.client_since``, the current client's first revision, 
 
 from django.db.models import Q
 
-from planner.engine.core.assumptions import follow_assumed
+from planner.engine.core.editing.assumptions import follow_assumed
 from planner.engine.core.plan import Plan
 from planner.engine.designer.design import design, record_edit
 from planner.models import Plan as PlanRow, Release, User

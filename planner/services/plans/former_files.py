@@ -5,8 +5,8 @@ That version stored the migration outside the plan, so its documents say nothing
 
 from dataclasses import replace
 
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
 from planner.models import Plan as PlanRow
 
 

@@ -13,13 +13,13 @@ from django.db import models
 from django.utils import timezone
 
 from planner.engine import plan_json
-from planner.engine.core.accepted_findings import move_accepted
-from planner.engine.core.far_ends import PORT_LISTS
-from planner.engine.core.hardware import model_name
-from planner.engine.core.model_changes import is_other_model
+from planner.engine.core.editing.accepted_findings import move_accepted
+from planner.engine.core.editing.renaming import rename_ports, rename_references
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.hardware.far_ends import PORT_LISTS
+from planner.engine.core.hardware.model_changes import is_other_model
 from planner.engine.core.paths import Names, find_item, find_value, path, replace_at, replace_part
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import rename_ports, rename_references
 from planner.engine.schema import Certification, StorageArray
 from planner.engine.schema.fields import normalize_line
 from planner.models import Hba, Nic, Node, Storage

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Any, NamedTuple, get_args
 
-from planner.engine.core.host_ports import vm_switches
+from planner.engine.core.hardware.host_ports import vm_switches
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
 from planner.engine.rules.base import Problem

@@ -10,10 +10,10 @@ from typing import Any, TypeVar
 
 from django.db.models import QuerySet
 
+from planner.engine.core.editing.rename_detection import Moves, moved_paths
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import Names, names_in, path
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import Moves, moved_paths
 from planner.models import Hba, Nic, NicRole, Node, Plan as PlanRow, Storage
 from planner.models.hardware import Component
 from planner.services.plans.hardware_rows import Columns, NodeRows, hardware_rows, may_change_rows

@@ -3,17 +3,17 @@
 from collections import Counter
 from dataclasses import replace
 
-from planner.engine.core.baseline import Device, devices, update_devices, without_baseline
-from planner.engine.core.lifecycle import is_upgrade_pending
-from planner.engine.core.pending_purchases import (
+from planner.engine.core.dates.lifecycle import is_upgrade_pending
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import Device, devices, update_devices, without_baseline
+from planner.engine.core.running.pending_purchases import (
     before_purchases,
     has_marks,
     has_pending_purchases,
     improved_in_place,
 )
-from planner.engine.core.plan import Plan
-from planner.engine.core.purchase_marks import as_delivered
-from planner.engine.core.stored_baseline import starts_from
+from planner.engine.core.running.purchase_marks import as_delivered
+from planner.engine.core.running.stored_baseline import starts_from
 from planner.engine.offers.pieces import pieces
 from planner.engine.offers.schema import Piece
 from planner.models import Plan as PlanRow, User

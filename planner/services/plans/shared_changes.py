@@ -13,14 +13,14 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from uuid import UUID
 
-from planner.engine.core.assumptions import assumed_places, confirm, follow_assumed
-from planner.engine.core.corrections import apply_corrections
-from planner.engine.core.edit_merge import merge_edits
-from planner.engine.core.formatting import join_names
+from planner.engine.core.editing.assumptions import assumed_places, confirm, follow_assumed
+from planner.engine.core.editing.edit_merge import merge_edits
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.engine.core.shared_requirements import follow_requirements
-from planner.engine.core.stored_baseline import starts_from, with_shareable_baseline
+from planner.engine.core.running.corrections import apply_corrections
+from planner.engine.core.running.stored_baseline import starts_from, with_shareable_baseline
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.shared_requirements import follow_requirements
 from planner.engine.designer.corrected_changes import with_corrected_hardware
 from planner.engine.designer.design import design
 from planner.engine.designer.shared_power import answered_feeds, follow_power_feeds

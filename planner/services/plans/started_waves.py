@@ -19,8 +19,8 @@ from planner.engine.change_plan.new_cluster.fixed_waves import (
     without_fixed_vms,
 )
 from planner.engine.change_plan.work import BuildCluster
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.schema import StartedTurn
 from planner.models import Plan as PlanRow
 from planner.services.build_records import records_of

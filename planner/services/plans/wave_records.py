@@ -15,9 +15,9 @@ from planner.engine.change_plan.new_cluster.fixed_waves import (
 )
 from planner.engine.change_plan.new_cluster.moved_vms import with_vms_kept
 from planner.engine.change_plan.new_cluster.wave_names import MIGRATION_STEP
-from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import with_vm_edits_recorded
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.vm_origins import with_vm_edits_recorded
 from planner.models import Plan as PlanRow, StepRecord, User
 from planner.services import audit
 from planner.services.build_records import is_for_other_vms, records_of, vms_of_step

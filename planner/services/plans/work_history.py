@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from planner.engine.change_plan.outline import Outline, outline, without_annotations
 from planner.engine.change_plan.work_map import SAME_WORK, WorkMap
-from planner.engine.core.device_ids import DevicePath, device_predecessors
+from planner.engine.core.running.device_ids import DevicePath, device_predecessors
 from planner.engine.core.sections import section_of
 from planner.models import Plan as PlanRow, SectionDocument
 from planner.models.sections import unpack_section

@@ -8,7 +8,7 @@ from typing import Literal
 
 from django.db.models import F, OuterRef, Q
 
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.formatting import and_list
 from planner.models import ALLOWED, Action, Offer, Plan as PlanRow, Review
 from planner.models.plans import role_on_plan
 from planner.services.clients.client_change import of_present_client

@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.documents.build_progress import acceptance_progress, build_state, step_progress
 from planner.engine.validation.coverage import Coverage
 from planner.models import Plan as PlanRow

@@ -14,9 +14,9 @@ from ninja.errors import HttpError, ValidationError
 import clusterwright
 from planner.engine import plan_json
 from planner.engine.change_plan.overview import change_overview
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.faults import ArgumentError
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
 from planner.engine.designer.change_request import read_request
 from planner.engine.designer.planned_changes import ChangeError
 from planner.engine.recommendation import Recommendation, recommend

@@ -4,8 +4,8 @@ from dataclasses import fields, is_dataclass
 
 from django.http import HttpResponse
 
-from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.schema import OwnWork
 from planner.models import Plan as PlanRow
 

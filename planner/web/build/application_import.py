@@ -7,9 +7,9 @@ from django.urls import reverse
 
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.change_plan.new_cluster.host_moves import groups_of
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.importers.application_list import MAX_NAMED, ApplicationList, ListedVm
 from planner.engine.importers.import_report import ImportRemark
 from planner.engine.schema import Application

@@ -10,7 +10,7 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
-from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.designer.topics import SORT_TITLES, AssumedTopic, assumed_topics

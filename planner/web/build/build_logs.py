@@ -7,7 +7,7 @@ from django import forms
 from django.contrib import messages
 from django.core.files.uploadedfile import UploadedFile
 
-from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.importers.build_record import (
     MAX_BYTES,
     TOO_LARGE,

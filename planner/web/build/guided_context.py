@@ -6,7 +6,7 @@ from typing import Any
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.documents.build_progress import (
     Task,
     TaskGroup,

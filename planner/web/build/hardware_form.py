@@ -7,12 +7,17 @@ from typing import Any, NamedTuple
 from django import forms
 from django.utils import timezone
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.hardware import HardwareKey, HardwareModel, change_parts, with_model
-from planner.engine.core.labels import version_name
-from planner.engine.core.like_parts import LikeParts
-from planner.engine.core.model_changes import follow_model_changes
+from planner.engine.core.hardware.components import (
+    HardwareKey,
+    HardwareModel,
+    change_parts,
+    with_model,
+)
+from planner.engine.core.hardware.like_parts import LikeParts
+from planner.engine.core.hardware.model_changes import follow_model_changes
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import version_name
 from planner.engine.schema import Certification, Nic, Node
 from planner.engine.schema.field_info import FieldInfo
 from planner.engine.schema.fields import Version

@@ -7,8 +7,8 @@ from django import forms
 from django.core.files.uploadedfile import UploadedFile
 from django.http import QueryDict
 
-from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.importers.application_list import ApplicationList, read_applications
 from planner.engine.importers.hardware_list import FaultyListError
 from planner.engine.schema import Application

@@ -14,14 +14,14 @@ from django.forms.boundfield import BoundWidget
 
 from planner.engine import plan_json
 from planner.engine.analysis.network_layout.proposed_addresses import proposed_addresses
-from planner.engine.core.assumptions import confirm, is_assumed
+from planner.engine.core.editing.assumptions import confirm, is_assumed
 from planner.engine.core.field_paths import leaves
-from planner.engine.core.guessed_hardware import guessed_places
-from planner.engine.core.labels import field_info
 from planner.engine.core.paths import change_part, field_path, find_part, part_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import guessed_places
 from planner.engine.core.structure import field_annotations
-from planner.engine.core.subject_labels import field_at
+from planner.engine.core.text.labels import field_info
+from planner.engine.core.text.subject_labels import field_at
 from planner.engine.designer.questions.name_texts import read_unit
 from planner.engine.schema.field_info import FieldInfo
 from planner.models import Question

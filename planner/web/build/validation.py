@@ -8,9 +8,9 @@ from django.http import HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_http_methods
 
-from planner.engine.core.labels import label
 from planner.engine.core.paths import names_in
-from planner.engine.core.subject_labels import field_at, subjects_label
+from planner.engine.core.text.labels import label
+from planner.engine.core.text.subject_labels import field_at, subjects_label
 from planner.engine.rules import Unknown
 from planner.engine.validation.comparison import ComparedTest, ForecastMatch, compare_with_forecast
 from planner.engine.validation.coverage import Coverage

@@ -9,8 +9,8 @@ from django.http import HttpResponse, QueryDict
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.engine.core.formatting import and_list, join_names, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, join_names, pluralize
 from planner.engine.vmware.clusters import DATABASES
 from planner.engine.vmware.move_overview import MoveOverview
 from planner.engine.vmware.move_settings import ClusterSplit, SplitBy

@@ -7,8 +7,8 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
 from planner.engine.analysis.capacity.memory import memory_after_failures, node_memory
-from planner.engine.core.formatting import format_rounded, percent, pluralize, utilization
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import format_rounded, percent, pluralize, utilization
 from planner.engine.diagrams.text import Face, width_of
 from planner.engine.sizing.restarts import Restarts
 

@@ -13,12 +13,12 @@ from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.engine.analysis.several_clusters import reserved_names
-from planner.engine.core.hardware import model_name, model_of
-from planner.engine.core.labels import choices
-from planner.engine.core.model_groups import ModelGroup, group_by_model, replace_models
-from planner.engine.core.name_series import numbered_copies
+from planner.engine.core.editing.plan_templates import add_items, apply_network_template
+from planner.engine.core.hardware.components import model_name, model_of
+from planner.engine.core.hardware.model_groups import ModelGroup, group_by_model, replace_models
 from planner.engine.core.plan import Plan
-from planner.engine.core.plan_templates import add_items, apply_network_template
+from planner.engine.core.text.labels import choices
+from planner.engine.core.text.name_series import numbered_copies
 from planner.engine.importers.hardware_list import SLUGS
 from planner.models import LibraryEntry
 from planner.services import library

@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.safestring import SafeString
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.engine.core.formatting import growth_text, join_names, number, pluralize
+from planner.engine.core.text.formatting import growth_text, join_names, number, pluralize
 from planner.engine.designer.answering import is_bare
 from planner.engine.designer.chosen_servers import Site, with_whole_plan
 from planner.engine.designer.questions.question import AnswersError

@@ -7,7 +7,7 @@ from uuid import UUID
 from django.urls import reverse
 
 from planner.engine.core import sections
-from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import member_name, part_of

@@ -5,12 +5,17 @@ from dataclasses import dataclass, field
 
 from planner.engine import schema
 from planner.engine.comparison.changed_values import WHOLE_PLAN
-from planner.engine.core.labels import label
-from planner.engine.core.like_parts import like_subjects
+from planner.engine.core.hardware.like_parts import like_subjects
 from planner.engine.core.paths import first_field
 from planner.engine.core.plan import Plan
-from planner.engine.core.question_sentences import question_sentence
-from planner.engine.core.subject_labels import field_at, question_key, subject_label, subjects_label
+from planner.engine.core.text.labels import label
+from planner.engine.core.text.question_sentences import question_sentence
+from planner.engine.core.text.subject_labels import (
+    field_at,
+    question_key,
+    subject_label,
+    subjects_label,
+)
 from planner.engine.rules import Finding, Level
 from planner.engine.rules.stages import Stage, stage_of
 from planner.web.findings.fix_buttons import FixButton, fix_buttons_for

@@ -5,7 +5,7 @@ import datetime
 from django import forms
 from django.utils import timezone
 
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.engine.offers.schedule import calendar
 from planner.models import Plan as PlanRow
 from planner.services.offers.released import told_offer

@@ -7,7 +7,7 @@ from django.utils.html import format_html_join
 from django.views.decorators.http import require_safe
 
 from planner.engine.core.countries import NEED_A_REGION
-from planner.engine.core.public_holidays import (
+from planner.engine.core.dates.public_holidays import (
     country_names,
     region_fault,
     region_names,

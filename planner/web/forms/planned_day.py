@@ -4,7 +4,7 @@ import datetime
 
 from django import forms
 
-from planner.engine.core.maintenance_window import YEARS
+from planner.engine.core.dates.maintenance_window import YEARS
 from planner.web.forms.fields import DayField
 
 

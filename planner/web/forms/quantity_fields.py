@@ -5,7 +5,7 @@ from typing import Any
 from django import forms
 from django.core.exceptions import ValidationError
 
-from planner.engine.core.quantities import Quantity
+from planner.engine.core.text.quantities import Quantity
 from planner.web.forms.fields import sentence
 
 

@@ -10,7 +10,7 @@ from itertools import zip_longest
 
 from django.utils.html import format_html
 
-from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import member_name

@@ -12,14 +12,14 @@ from typing import Any
 from crispy_forms.helper import FormHelper
 from django.http import QueryDict
 
-from planner.engine.core.accepted_findings import move_accepted
-from planner.engine.core.baseline import DEVICE_LISTS
-from planner.engine.core.far_ends import PORT_LISTS
+from planner.engine.core.editing.accepted_findings import move_accepted
+from planner.engine.core.editing.renaming import rename_ports, rename_references
 from planner.engine.core.field_paths import leaves
-from planner.engine.core.name_series import next_name
+from planner.engine.core.hardware.far_ends import PORT_LISTS
 from planner.engine.core.paths import Position, part_at, path, replace_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import rename_ports, rename_references
+from planner.engine.core.running.baseline import DEVICE_LISTS
+from planner.engine.core.text.name_series import next_name
 from planner.engine.schema import Node, StorageArray
 from planner.engine.schema.field_info import fields_with
 from planner.web.forms.field_groups import FieldGroup

@@ -10,11 +10,11 @@ from urllib.parse import urlencode
 from django.http import QueryDict
 
 from planner.engine.core.field_paths import Leaf, leaves
-from planner.engine.core.labels import label
 from planner.engine.core.paths import find_value, names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import field_annotations, part_of
-from planner.engine.core.subject_labels import field_at, subject_label
+from planner.engine.core.text.labels import label
+from planner.engine.core.text.subject_labels import field_at, subject_label
 from planner.engine.rules import RULES, Finding, Report
 from planner.models import Comment
 from planner.web.findings.fix_links import PlanLinks, section_of

@@ -4,10 +4,10 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from django.http import QueryDict
 
-from planner.engine.core.assumptions import assumed_fields
-from planner.engine.core.formatting import LabelledValue
+from planner.engine.core.editing.assumptions import assumed_fields
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import LabelledValue
 from planner.engine.schema import Node
 from planner.web.forms.part_form import PartForm, row_count
 from planner.web.grid.grid import MAX_ROWS, GridRow

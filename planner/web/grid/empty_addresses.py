@@ -3,9 +3,9 @@
 from collections.abc import Mapping, Sequence
 
 from planner.engine.analysis.network_layout.proposed_addresses import proposed_addresses
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.paths import Position, part_at, path, replace_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.web.grid.blocks import BoundBlock
 from planner.web.grid.list_spec import ListSpec
 from planner.web.grid.lists import INTERFACES

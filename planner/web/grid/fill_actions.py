@@ -9,8 +9,8 @@ from functools import partial
 
 from django.http import QueryDict
 
-from planner.engine.core.name_ranges import abbreviate_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_ranges import abbreviate_names
 from planner.web.forms.part_form import posted_name
 from planner.web.grid.list_actions import copy_network_layout, fill_down, with_copies
 from planner.web.grid.list_spec import ListSpec

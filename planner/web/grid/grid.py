@@ -14,10 +14,10 @@ from typing import Any
 from django.http import QueryDict
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Position
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import KEYS, identity, part_of
+from planner.engine.core.text.name_series import next_name
 from planner.web.forms.fields import SeveralAmounts
 from planner.web.forms.part_form import PartForm, posted_name, row_count
 from planner.web.grid.list_spec import Column, ListSpec

@@ -16,7 +16,7 @@ from django.utils.safestring import SafeString
 
 from planner.engine.core.field_paths import Leaf
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import choices
+from planner.engine.core.text.labels import choices
 from planner.web.forms.fields import UNDECIDED, NameList, show_number
 from planner.web.forms.part_form import PartForm
 from planner.web.grid.grid import GridRow

@@ -10,7 +10,7 @@ from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.engine.core.plan import Plan
-from planner.engine.core.subject_labels import position_text
+from planner.engine.core.text.subject_labels import position_text
 from planner.engine.plan_json import InvalidPlanError
 from planner.models import Plan as PlanRow
 from planner.services.plans.designing import other_clusters

@@ -7,17 +7,17 @@ from typing import Any, get_args
 
 from planner.engine.analysis.network_layout.proposed_addresses import with_addresses
 from planner.engine.analysis.several_clusters import reserved_names
-from planner.engine.core.accepted_findings import remove_accepted
-from planner.engine.core.copies import copy_as
+from planner.engine.core.editing.accepted_findings import remove_accepted
+from planner.engine.core.editing.copies import copy_as
+from planner.engine.core.editing.renaming import remove_references
 from planner.engine.core.field_paths import leaves
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_series import next_name
-from planner.engine.core.ownership import as_today, can_be_today
 from planner.engine.core.paths import Position, part_at, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import references_to
-from planner.engine.core.renaming import remove_references
+from planner.engine.core.running.ownership import as_today, can_be_today
 from planner.engine.core.structure import field_annotations, part_of
+from planner.engine.core.text.name_series import next_name
 from planner.engine.schema import DynamicMemory, Hba, Interface, Nic, Node
 from planner.engine.schema.field_info import fields_with
 from planner.web.grid.list_spec import ListSpec

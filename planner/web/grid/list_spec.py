@@ -8,12 +8,12 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from planner.engine.core.field_paths import Leaf, leaves
-from planner.engine.core.formatting import LabelledValue, leaf_value
-from planner.engine.core.labels import field_info, lower_first
 from planner.engine.core.paths import names_in, part_at, path, replace_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import WORDS
 from planner.engine.core.structure import part_of
+from planner.engine.core.text.formatting import LabelledValue, leaf_value
+from planner.engine.core.text.labels import field_info, lower_first
 from planner.web.forms.field_groups import FieldGroup
 
 LABELS = {"certification_status": "Certification", "certification_windows_server": "Certified for"}

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from django.http import QueryDict
 
-from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.importers.list_rows import quote_row
 from planner.engine.importers.text_tables import parse_pasted_cells
 

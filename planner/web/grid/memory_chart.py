@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from planner.engine.analysis.capacity.memory import MemorySum, memory_after_failures
-from planner.engine.core.formatting import gib, pluralize
-from planner.engine.core.labels import label
 from planner.engine.core.plan import Plan
-from planner.engine.core.subject_labels import field_at, subject_label
+from planner.engine.core.text.formatting import gib, pluralize
+from planner.engine.core.text.labels import label
+from planner.engine.core.text.subject_labels import field_at, subject_label
 from planner.web.findings.fix_links import PlanLinks
 from planner.web.findings.open_questions import QuestionPlace
 

@@ -8,10 +8,10 @@ from typing import Any
 from django.http import QueryDict
 from django.utils import formats, timezone
 
-from planner.engine.core.formatting import NOT_DECIDED, UNDECIDED, labelled_values, value_text
-from planner.engine.core.labels import label
-from planner.engine.core.merge import Conflict, Side
+from planner.engine.core.editing.merge import Conflict, Side
 from planner.engine.core.structure import field_annotations, part_of
+from planner.engine.core.text.formatting import NOT_DECIDED, UNDECIDED, labelled_values, value_text
+from planner.engine.core.text.labels import label
 from planner.models import User
 from planner.services.plans.merging import ConflictChoices, StaleSaveError
 

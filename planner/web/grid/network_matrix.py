@@ -11,7 +11,7 @@ from django.http import QueryDict
 
 from planner.engine.core.paths import Position, path
 from planner.engine.core.plan import Plan
-from planner.engine.core.typed_addresses import read_address
+from planner.engine.core.text.typed_addresses import read_address
 from planner.engine.schema import Interface, Node
 from planner.web.forms.fields import UnknownNameError, read_name, sentence
 from planner.web.forms.part_form import posted_name, row_count

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 
 from django.http import QueryDict
 
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import WORDS
+from planner.engine.core.text.formatting import and_list
 from planner.web.forms.field_factory import LONGEST_NAME
 from planner.web.forms.fields import MissingNameError
 from planner.web.forms.part_form import OBJECTS, PartForm

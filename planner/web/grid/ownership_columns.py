@@ -1,7 +1,7 @@
 """The columns that say what the client owns. Today and its changes need none."""
 
-from planner.engine.core.ownership import can_be_today
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.ownership import can_be_today
 from planner.web.grid.list_spec import Column, has
 
 

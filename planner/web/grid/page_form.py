@@ -5,15 +5,15 @@ from collections.abc import Callable, Iterator, Sequence
 from django.http import QueryDict
 from django.utils.functional import cached_property
 
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.create_referenced import create_referenced
-from planner.engine.core.model_changes import follow_model_changes, lost_status_message
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.create_referenced import create_referenced
+from planner.engine.core.editing.renaming import canonical
+from planner.engine.core.hardware.model_changes import follow_model_changes, lost_status_message
 from planner.engine.core.paths import part_at, path, replace_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import ReferenceFault, reference_faults
-from planner.engine.core.renaming import canonical
-from planner.engine.core.subject_labels import position_text
-from planner.engine.core.vm_origins import with_vm_edits_recorded
+from planner.engine.core.text.subject_labels import position_text
+from planner.engine.core.workload.vm_origins import with_vm_edits_recorded
 from planner.engine.designer.questions.name_texts import IncompleteUnitError, read_unit
 from planner.engine.schema import Vm
 from planner.engine.sizing.plan_limits import limit_fault

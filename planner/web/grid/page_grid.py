@@ -5,13 +5,17 @@ from collections.abc import Iterator, Mapping, Sequence
 from django.http import QueryDict
 from django.utils.text import capfirst
 
-from planner.engine.core.accepted_findings import move_accepted, remove_accepted
-from planner.engine.core.create_referenced import with_named
-from planner.engine.core.far_ends import CABLED_LISTS, PORT_LISTS
+from planner.engine.core.editing.accepted_findings import move_accepted, remove_accepted
+from planner.engine.core.editing.create_referenced import with_named
+from planner.engine.core.editing.renaming import (
+    remove_references,
+    rename_all_references,
+    rename_ports,
+)
+from planner.engine.core.hardware.far_ends import CABLED_LISTS, PORT_LISTS
 from planner.engine.core.paths import Position, names_in
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults
-from planner.engine.core.renaming import remove_references, rename_all_references, rename_ports
 from planner.web.forms.part_form import PartForm, row_count
 from planner.web.grid.common_values import CommonValues, with_common_values_in_rows
 from planner.web.grid.grid import MAX_ROWS, Grid

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.core.units import conversion_factor
+from planner.engine.core.text.units import conversion_factor
 from planner.engine.importers.column_headers import ColumnHeader, read_headers
 from planner.engine.importers.columns import SourceTable
 from planner.engine.importers.list_rows import (

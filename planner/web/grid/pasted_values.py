@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from planner.engine.core.amounts import (
+from planner.engine.core.text.amounts import (
     ESTIMATE,
     NO_ANSWER,
     NOT_APPLICABLE,

@@ -4,8 +4,8 @@ from collections.abc import Iterable
 from uuid import UUID
 
 from planner.engine import rules
-from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.fixes import ChosenFix, Fix, apply_fixes
 from planner.services.plans.verdicts import Terms
 from planner.web.findings.fix_links import PlanLinks

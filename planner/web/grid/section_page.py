@@ -9,8 +9,8 @@ from django.shortcuts import render
 from django.urls import reverse
 
 from planner.engine.analysis.connections.cables import cables
-from planner.engine.core.labels import choices
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import choices
 from planner.engine.designer.design import as_entered
 from planner.engine.rules import Level, Report
 from planner.engine.schema import AcceptedFinding

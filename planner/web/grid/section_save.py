@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 
 from django.http import QueryDict
 
-from planner.engine.core.subject_labels import position_text
+from planner.engine.core.text.subject_labels import position_text
 from planner.services.plans.merging import ConflictChoices, FaultyPlanError, StaleSaveError
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import Saved, save_with_others

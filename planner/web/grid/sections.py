@@ -5,10 +5,10 @@ from uuid import UUID
 
 from django.urls import reverse
 
-from planner.engine.core.backup import sells_backup
+from planner.engine.core.hardware.traffic_classes import has_roce
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.sections import PAGE_TITLES
-from planner.engine.core.traffic_classes import has_roce
+from planner.engine.core.workload.backup import sells_backup
 from planner.engine.schema import (
     CapacityPolicy,
     Client,

@@ -9,8 +9,8 @@ from django.core.paginator import Page, Paginator
 from django.http import QueryDict
 from django.urls import reverse
 
-from planner.engine.core.formatting import LabelledValue
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import LabelledValue
 from planner.web.forms.field_factory import get_referable_names
 from planner.web.grid.common_values import common_columns
 from planner.web.grid.grid import GridRow

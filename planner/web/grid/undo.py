@@ -14,9 +14,9 @@ from django.utils import timezone
 from django.utils.text import capfirst
 from django.views.decorators.http import require_POST
 
-from planner.engine.core.formatting import and_list, join_names
 from planner.engine.core.plan import Plan
-from planner.engine.core.subject_labels import position_text
+from planner.engine.core.text.formatting import and_list, join_names
+from planner.engine.core.text.subject_labels import position_text
 from planner.engine.designer.followed import describe_followed, sizes_made_up_for
 from planner.models import Plan as PlanRow, User
 from planner.services.clients.client_choice import ClientChange

@@ -11,11 +11,11 @@ from django.core.files.uploadedfile import UploadedFile
 from django.http import QueryDict
 from django.utils.safestring import SafeString
 
-from planner.engine.core.amounts import AmountReader
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.labels import choices
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import VCPUS_PER_CORE, Percentage
+from planner.engine.core.text.amounts import AmountReader
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.labels import choices
+from planner.engine.core.text.quantities import VCPUS_PER_CORE, Percentage
 from planner.engine.importers.hardware_list import FaultyListError
 from planner.engine.importers.import_report import ImportReport
 from planner.engine.importers.server_list import COLUMNS, ServerOffer, read_servers

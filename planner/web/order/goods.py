@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterable
 
-from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.offers.materials import OWNED, Material
 
 DEVICES = {  # by ``Piece.kind`` or ``Material.supplies``

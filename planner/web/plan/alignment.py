@@ -9,7 +9,8 @@ from django.core.exceptions import SuspiciousOperation
 from django.http import HttpResponse
 from django.views.decorators.http import require_POST
 
-from planner.engine.core.formatting import (
+from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import (
     and_list,
     growth_text,
     join_names,
@@ -18,8 +19,7 @@ from planner.engine.core.formatting import (
     storage_size,
     whole_gib,
 )
-from planner.engine.core.plan import Plan
-from planner.engine.core.vms import total_load, virtual_disks
+from planner.engine.core.workload.vms import total_load, virtual_disks
 from planner.engine.designer.shared_workload import differing_vms, has_same_workload
 from planner.models import Action, Plan as PlanRow, User
 from planner.services.permissions import allowed_actions, authorize

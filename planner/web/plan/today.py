@@ -11,10 +11,10 @@ from django.views.decorators.http import require_http_methods, require_safe
 from planner.engine.change_plan import ChangePlan, change_plan
 from planner.engine.comparison.changed_values import changed_values
 from planner.engine.comparison.planned_values import planned_values
-from planner.engine.core.corrections import apply_corrections
-from planner.engine.core.merge import Conflict, Side
+from planner.engine.core.editing.merge import Conflict, Side
 from planner.engine.core.plan import Plan
-from planner.engine.core.stored_baseline import cluster_description
+from planner.engine.core.running.corrections import apply_corrections
+from planner.engine.core.running.stored_baseline import cluster_description
 from planner.engine.designer.corrected_changes import with_corrected_hardware
 from planner.services.plans.designing import is_committed
 from planner.services.plans.today import (

@@ -6,8 +6,8 @@ from functools import cache
 from django.utils.safestring import SafeString
 
 from planner.engine import plan_json
-from planner.engine.core.labels import version_name
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.text.labels import version_name
 from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, page_svg
 from planner.engine.schema.fields import Version
 from planner.paths import PACKAGE

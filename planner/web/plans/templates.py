@@ -10,7 +10,11 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
-from planner.engine.core.plan_templates import for_other_clients, item_template, network_template
+from planner.engine.core.editing.plan_templates import (
+    for_other_clients,
+    item_template,
+    network_template,
+)
 from planner.models import Action, Plan as PlanRow
 from planner.services import library
 from planner.services.clients.client_change import client_names, present_revisions

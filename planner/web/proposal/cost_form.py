@@ -8,9 +8,9 @@ from django import forms
 from django.http import QueryDict
 from django.utils import timezone
 
-from planner.engine.core.formatting import date, pluralize
-from planner.engine.core.money import currency_in, read_cents
-from planner.engine.core.quantities import RENEWAL_MONTHS
+from planner.engine.core.text.formatting import date, pluralize
+from planner.engine.core.text.money import currency_in, read_cents
+from planner.engine.core.text.quantities import RENEWAL_MONTHS
 from planner.engine.offers.schema import ComparedPrice, Comparison
 from planner.engine.sizing.prices import MIN_ORDER_PAGE, Price
 from planner.engine.vm_moves.choices import choices_of

@@ -6,8 +6,8 @@ from dataclasses import dataclass, replace
 from django.http import QueryDict
 from django.utils import timezone
 
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.documents.proposal.change_days import suggested_days
 from planner.engine.documents.proposal.dated_work import option_work
 from planner.engine.documents.proposal.english.words import quantity

@@ -6,8 +6,8 @@ from typing import NamedTuple
 from django.forms import BoundField
 
 from planner.engine.change_plan.model import task_numbers
-from planner.engine.core.formatting import hours, pluralize
 from planner.engine.core.grouping import by_key
+from planner.engine.core.text.formatting import hours, pluralize
 from planner.engine.documents.proposal.visits import Visit, VisitKind, after_hours_days
 
 MAX_LISTED_VISITS = 12

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 from django.http import QueryDict
 
-from planner.engine.core.money import cents_text
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.money import cents_text
 from planner.engine.offers.margin import cost_key
 from planner.engine.offers.same_product import same_products
 from planner.engine.offers.schema import Offer, Piece, Price

@@ -7,7 +7,7 @@ from django import forms
 from django.forms import BoundField
 from django.http import QueryDict
 
-from planner.engine.core.formatting import and_list, join_names, number
+from planner.engine.core.text.formatting import and_list, join_names, number
 from planner.engine.importers.quote_columns import find_columns
 from planner.engine.importers.quote_currency import QuoteCurrency, find_currency
 from planner.engine.importers.quote_discounts import unused_columns

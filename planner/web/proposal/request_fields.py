@@ -2,8 +2,8 @@
 
 from django import forms
 
-from planner.engine.core.amounts import AmountReader
-from planner.engine.core.quantities import Period, Quantity
+from planner.engine.core.text.amounts import AmountReader
+from planner.engine.core.text.quantities import Period, Quantity
 from planner.engine.documents.proposal.english.concerns import CONCERNS
 from planner.engine.documents.proposal.english.words import sentence
 from planner.engine.offers.client_request import LEASE_BASIS, MAX_TERM_MONTHS, ClientRequest

@@ -10,8 +10,8 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.labels import version_name
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.labels import version_name
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.not_checked import not_checked
 from planner.engine.sizing.measured_use import idle, too_large

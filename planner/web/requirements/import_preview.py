@@ -10,9 +10,9 @@ from django.core.paginator import Paginator
 from planner.engine.comparison.change_lines import change_lines, item_name
 from planner.engine.comparison.changed_values import REMOVED, changed_value
 from planner.engine.comparison.changes import changes
-from planner.engine.core.formatting import NARROW, gib, number, storage_size, value_text
-from planner.engine.core.labels import label
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import NARROW, gib, number, storage_size, value_text
+from planner.engine.core.text.labels import label
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.matching import KeptValue
 from planner.engine.importers.vms.merge import ImportRow, MergeResult, RowOutcome

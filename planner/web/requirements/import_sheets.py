@@ -6,7 +6,7 @@ from typing import Any
 
 from django import forms
 
-from planner.engine.core.formatting import join_names
+from planner.engine.core.text.formatting import join_names
 from planner.engine.importers.vms.inventory import Inventory
 from planner.engine.importers.vms.sheet_roles import VM_ROLES, SheetPreview, SheetRole
 

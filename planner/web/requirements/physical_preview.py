@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from django.urls import reverse
 
-from planner.engine.core.formatting import number, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import number, pluralize
 from planner.engine.importers.import_report import ImportRemark
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.physical_servers import PhysicalList, physical_servers

@@ -5,8 +5,8 @@ from typing import Any
 
 from django import forms
 
-from planner.engine.core import quantities
 from planner.engine.core.limits import MAX_VMS
+from planner.engine.core.text import quantities
 from planner.engine.sizing.totals import Totals
 from planner.web.forms.fields import ParsedField, read_count
 

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.derived_values import YEARS_OF_GROWTH
-from planner.engine.core.formatting import gib, pluralize, storage_size
+from planner.engine.core.editing.derived_values import YEARS_OF_GROWTH
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib, pluralize, storage_size
 
 
 def workload_figures(plan: Plan) -> Iterator[tuple[str, str]]:

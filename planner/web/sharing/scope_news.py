@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.formatting import and_list
 from planner.engine.offers.schema import Duties, Offer
 from planner.engine.offers.stored_texts import with_current_wording
 

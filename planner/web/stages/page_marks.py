@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.rules import Level
 from planner.services.projects.progress import Progress, open_work
 from planner.web import navigation

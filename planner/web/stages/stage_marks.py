@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from django.utils import timezone
 
-from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.rules import Level
 from planner.services.offers.accepted import has_empty_order
 from planner.services.projects.plan_stage import PlanStage

@@ -13,8 +13,9 @@ from django.utils import timezone
 from django.utils.text import slugify
 from django.views.decorators.http import require_http_methods, require_safe
 
-from planner.engine.core.formatting import date as written_date, pluralize
-from planner.engine.core.money import (
+from planner.engine.core.price_list import KINDS, ListedPrice
+from planner.engine.core.text.formatting import date as written_date, pluralize
+from planner.engine.core.text.money import (
     UNCLEAR_CROWNS,
     cents_text,
     currency_in,
@@ -22,8 +23,7 @@ from planner.engine.core.money import (
     read_cents,
     read_currency,
 )
-from planner.engine.core.price_list import KINDS, ListedPrice
-from planner.engine.core.quantities import SERVER_CORES, SERVER_MEMORY
+from planner.engine.core.text.quantities import SERVER_CORES, SERVER_MEMORY
 from planner.engine.importers.dates import read_date
 from planner.engine.importers.table_export import CONTENT_TYPES, ExportTable, write_table
 from planner.engine.sizing.prices import DAYS_CURRENT

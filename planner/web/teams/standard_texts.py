@@ -8,7 +8,7 @@ from django.http import HttpResponse, QueryDict
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods
 
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.offers.placeholders import PLACEHOLDERS
 from planner.models import StandardText, Team
 from planner.services import standard_texts

@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import Names, parts_at
 from planner.engine.core.plan import Plan

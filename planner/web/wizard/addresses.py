@@ -5,10 +5,10 @@ from typing import Any
 
 from crispy_forms.layout import Layout
 
-from planner.engine.core.formatting import and_list
+from planner.engine.core.hardware.rooms import rooms_of
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import VLAN
-from planner.engine.core.rooms import rooms_of
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.quantities import VLAN
 from planner.engine.designer.questions.addresses import (
     Numbering,
     dns_servers,

@@ -6,9 +6,9 @@ from typing import Any
 from crispy_forms.layout import Div
 
 from planner.engine.analysis.new_cluster import replaces_all_servers
-from planner.engine.core.baseline import is_other_storage
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import is_other_storage
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.questions.shared_storage import controllers
 from planner.engine.designer.stages.storage import BLOCK_STORAGE

@@ -5,9 +5,13 @@ from collections.abc import Iterator, Sequence
 from functools import cached_property
 from typing import Any, cast
 
-from planner.engine.core import quantities
-from planner.engine.core.formatting import and_list, choice, gbps, plain_text, pluralize
-from planner.engine.core.known_hardware.adapters import find_adapter, lacks_rdma, usual_rdma
+from planner.engine.core.hardware.known_hardware.adapters import (
+    find_adapter,
+    lacks_rdma,
+    usual_rdma,
+)
+from planner.engine.core.text import quantities
+from planner.engine.core.text.formatting import and_list, choice, gbps, plain_text, pluralize
 from planner.engine.designer.nic_cards import MAX_NICS, PORTS_PER_CARD, Rdma, usual_nics
 from planner.engine.designer.questions.card_lines import named_rdma, read_card_line
 from planner.engine.designer.questions.cards import CARD_FIELDS, Card, added_card

@@ -10,15 +10,15 @@ from crispy_forms.layout import Layout
 from django.forms import BoundField, CharField, HiddenInput
 from django.utils import timezone
 
-from planner.engine.core.formatting import TIMES, choice, gbps
 from planner.engine.core.grouping import common
-from planner.engine.core.hardware import HardwareKey, change_parts, model_name
-from planner.engine.core.hardware_kinds import entered_card, hardware_kinds
-from planner.engine.core.labels import version_name
-from planner.engine.core.like_parts import LikeParts
-from planner.engine.core.model_changes import follow_model_changes, is_other_model
-from planner.engine.core.name_ranges import abbreviate_names
+from planner.engine.core.hardware.components import HardwareKey, change_parts, model_name
+from planner.engine.core.hardware.hardware_kinds import entered_card, hardware_kinds
+from planner.engine.core.hardware.like_parts import LikeParts
+from planner.engine.core.hardware.model_changes import follow_model_changes, is_other_model
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import TIMES, choice, gbps
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.text.name_ranges import abbreviate_names
 from planner.engine.documents.chapters.resilience import in_words
 from planner.engine.schema import Certification, Hba, Nic, Node, StorageArray
 from planner.web.wizard.fields import Choice, Option, TextField

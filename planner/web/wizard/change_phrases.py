@@ -8,7 +8,8 @@ from typing import Any
 from django.forms import BooleanField
 
 from planner.engine.comparison.workload import describe_growth, describe_vms
-from planner.engine.core.formatting import (
+from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import (
     and_list,
     choice,
     gbps,
@@ -17,8 +18,7 @@ from planner.engine.core.formatting import (
     pluralize,
     storage_size,
 )
-from planner.engine.core.labels import lower_first, version_name
-from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import lower_first, version_name
 from planner.engine.designer.answering import answers_of
 from planner.engine.designer.nic_cards import NicKind
 from planner.engine.designer.questions.answers import Answers

@@ -7,8 +7,8 @@ from typing import NamedTuple
 from django import forms
 from django.http import QueryDict
 
-from planner.engine.core.formatting import date
-from planner.engine.core.working_days import NO_REASON, reason_of
+from planner.engine.core.dates.working_days import NO_REASON, reason_of
+from planner.engine.core.text.formatting import date
 from planner.engine.schema import ClosedDates
 from planner.web.forms.planned_day import PlannedDayField
 from planner.web.own_work import MAX_TITLE_LENGTH, line_field

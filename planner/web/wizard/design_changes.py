@@ -3,15 +3,15 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import and_list, choice, join_names, windows_size
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import by_key
-from planner.engine.core.hardware import model_name
-from planner.engine.core.labels import lower_first
-from planner.engine.core.model_changes import models_with_lost_status
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.hardware.model_changes import models_with_lost_status
+from planner.engine.core.hardware.rooms import rooms_of
 from planner.engine.core.paths import Names, parts_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import rooms_of
+from planner.engine.core.text.formatting import and_list, choice, join_names, windows_size
+from planner.engine.core.text.labels import lower_first
 from planner.engine.designer.questions.between_rooms import round_trip_ms, route_gbps, routes
 from planner.engine.designer.questions.rooms import entered_rooms
 from planner.engine.designer.wiring import duties

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.engine.core.baseline import Device, existing_device, renamed_baseline
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import gib, pluralize, storage_size
-from planner.engine.core.labels import SHORT_VERSIONS
+from planner.engine.core.editing.value_changes import ValueChange, changes
 from planner.engine.core.plan import Plan
-from planner.engine.core.purchase_marks import MARK_FIELDS
-from planner.engine.core.value_changes import ValueChange, changes
+from planner.engine.core.running.baseline import Device, existing_device, renamed_baseline
+from planner.engine.core.running.purchase_marks import MARK_FIELDS
+from planner.engine.core.text.formatting import gib, pluralize, storage_size
+from planner.engine.core.text.labels import SHORT_VERSIONS
 
 NO_CHANGE = "No change"
 MINUS = "\N{MINUS SIGN}"

@@ -5,8 +5,8 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any, NamedTuple, TypeVar
 
-from planner.engine.core.device_origins import with_origins_recorded
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.device_origins import with_origins_recorded
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.design import design
 from planner.engine.designer.questions.answers import Answers

@@ -10,10 +10,10 @@ from django.core.exceptions import ValidationError
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
-from planner.engine.core import typed_addresses
-from planner.engine.core.amounts import AmbiguousError
-from planner.engine.core.formatting import plain_text
-from planner.engine.core.quantities import VLAN, Quantity, SeveralValuesError, UnreadWordsError
+from planner.engine.core.text import typed_addresses
+from planner.engine.core.text.amounts import AmbiguousError
+from planner.engine.core.text.formatting import plain_text
+from planner.engine.core.text.quantities import VLAN, Quantity, SeveralValuesError, UnreadWordsError
 from planner.engine.designer.questions.answer_checks import DOMAIN
 from planner.engine.designer.questions.answer_values import ValueReader
 from planner.engine.designer.questions.question import AnswersError

@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from planner.engine.analysis.new_cluster import changes_vendor, is_new_cluster, upgraded_from
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.kept_hosts.periods import UnprotectedPeriod, count_unprotected_vms
-from planner.engine.core.formatting import and_list, pluralize
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.known_hardware.nodes import unlisted_processor_note
+from planner.engine.core.hardware.known_hardware.nodes import unlisted_processor_note
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.rules import Finding, Level, Report
 from planner.engine.rules.causes import group_by_cause
 from planner.engine.rules.problems import Problem, as_problems

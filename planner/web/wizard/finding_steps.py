@@ -1,7 +1,7 @@
 """Assigns each finding to the one step of the wizard on which the user can resolve it."""
 
 from planner.engine.core.plan import Plan
-from planner.engine.core.subject_labels import field_at
+from planner.engine.core.text.subject_labels import field_at
 from planner.engine.rules import Finding, Report, Rule
 from planner.engine.rules.causes import group_by_cause
 

@@ -2,7 +2,7 @@
 
 from django.contrib import messages
 
-from planner.engine.core.assumptions import confirm
+from planner.engine.core.editing.assumptions import confirm
 from planner.engine.core.paths import path
 from planner.engine.designer.assumptions import with_entered
 from planner.engine.documents.open_questions.placeholders import ALL_FACTS

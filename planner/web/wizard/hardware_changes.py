@@ -7,8 +7,11 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from planner.engine.core.added_parts import is_uncertified
-from planner.engine.core.formatting import (
+from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import is_uncertified
+from planner.engine.core.text.formatting import (
     TIMES,
     and_list,
     choice,
@@ -18,9 +21,6 @@ from planner.engine.core.formatting import (
     storage_size,
     tb,
 )
-from planner.engine.core.grouping import by_key
-from planner.engine.core.hardware import model_name
-from planner.engine.core.plan import Plan
 from planner.engine.documents.proposal.english.pieces import SWITCHES, price_name
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.licenses import (

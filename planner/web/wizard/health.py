@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 from django.contrib import messages
 from django.utils import timezone
 
-from planner.engine.core.health import (
+from planner.engine.core.running.health import (
     current_faults,
     describe_fault,
     describe_health_check,

@@ -6,14 +6,14 @@ from typing import Any, get_args
 
 from planner.engine.change_plan.new_cluster.old_hosts import cause_on_hosts
 from planner.engine.change_plan.new_cluster.wording import STOP_REASONS
-from planner.engine.core import quantities
-from planner.engine.core.formatting import choice, gib, join_names, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_hosts, needs_boot_drives
-from planner.engine.core.labels import SHORT_VERSIONS
-from planner.engine.core.name_ranges import name_ranges, natural_sorted
-from planner.engine.core.ownership import added_memory_gib
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.running.kept_hosts import kept_hosts, needs_boot_drives
+from planner.engine.core.running.ownership import added_memory_gib
+from planner.engine.core.text import quantities
+from planner.engine.core.text.formatting import choice, gib, join_names, pluralize
+from planner.engine.core.text.labels import SHORT_VERSIONS
+from planner.engine.core.text.name_ranges import name_ranges, natural_sorted
 from planner.engine.designer.host_nodes import ANY_NODE, with_planned_memory
 from planner.engine.designer.questions import old_hosts
 from planner.engine.designer.questions.question import AnswersError

@@ -1,12 +1,12 @@
 """What the Networking step says about the cards of existing hosts that become nodes."""
 
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.name_ranges import name_ranges
-from planner.engine.core.ownership import added_cards
+from planner.engine.core.hardware.similar_nodes import NodeGroup
 from planner.engine.core.plan import Plan
-from planner.engine.core.similar_nodes import NodeGroup
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.running.ownership import added_cards
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.text.name_ranges import name_ranges
 from planner.engine.schema import Nic
 
 NOTHING_ORDERED = "Enter the cards that each kept host has today. So far, none is ordered for it."

@@ -6,12 +6,15 @@ from functools import cache
 from crispy_forms.layout import LayoutObject
 from django.template.loader import render_to_string
 
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.known_hardware import tables
-from planner.engine.core.known_hardware.adapters import find_adapter
-from planner.engine.core.known_hardware.nodes import needs_socket_count, server_of
-from planner.engine.core.known_hardware.processors import find_processor, is_processor_model
-from planner.engine.core.traffic_classes import ROCE
+from planner.engine.core.hardware.known_hardware import tables
+from planner.engine.core.hardware.known_hardware.adapters import find_adapter
+from planner.engine.core.hardware.known_hardware.nodes import needs_socket_count, server_of
+from planner.engine.core.hardware.known_hardware.processors import (
+    find_processor,
+    is_processor_model,
+)
+from planner.engine.core.hardware.traffic_classes import ROCE
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.schema import Node
 
 FIRST_SUGGESTED_YEAR = (

@@ -15,12 +15,12 @@ from planner.engine.analysis.capacity.owned_licenses import (
     planned_shortfalls,
     unlicensed_cores,
 )
-from planner.engine.core.formatting import and_list, number
-from planner.engine.core.labels import choices, version_name
-from planner.engine.core.ownership import can_be_today
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.quantities import LICENSED_CORES
-from planner.engine.core.vms import total_load
+from planner.engine.core.running.ownership import can_be_today
+from planner.engine.core.text.formatting import and_list, number
+from planner.engine.core.text.labels import choices, version_name
+from planner.engine.core.text.quantities import LICENSED_CORES
+from planner.engine.core.workload.vms import total_load
 from planner.engine.designer.license_costs import list_cost
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.running_cluster import is_description

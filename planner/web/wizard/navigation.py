@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from typing import Any
 
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.rules import Finding, Level, Report
 from planner.engine.rules.report import GRAVE
 from planner.web.migration_refusals import migration_refusals

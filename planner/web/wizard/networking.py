@@ -5,10 +5,10 @@ from typing import Any, ClassVar
 
 from crispy_forms.layout import Layout
 
-from planner.engine.core.guessed_hardware import guessed_topics
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.guessed_hardware import guessed_topics
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.designer.nic_cards import server_kinds
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.questions.cards import cards

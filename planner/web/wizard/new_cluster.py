@@ -6,10 +6,10 @@ from typing import Any, NamedTuple
 from planner.engine.change_plan import ChangePlan, Task
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.states import clusters_after
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import COPY_RATE
-from planner.engine.core.vms import total_load
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.quantities import COPY_RATE
+from planner.engine.core.workload.vms import total_load
 from planner.engine.documents.chapters.resilience import in_words
 from planner.engine.schema import OwnWork
 from planner.web.forms.fields import ParsedField, read_count

@@ -4,10 +4,10 @@ from dataclasses import replace
 from math import ceil
 
 from planner.engine.analysis.capacity.memory import memory_with_nodes_down
-from planner.engine.core.formatting import gib, pluralize
-from planner.engine.core.name_series import extend_names
+from planner.engine.core.hardware.rooms import rooms_of
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import rooms_of
+from planner.engine.core.text.formatting import gib, pluralize
+from planner.engine.core.text.name_series import extend_names
 from planner.engine.designer.answering import answers_of
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.questions.answers import Answers

@@ -6,13 +6,13 @@ from typing import Any, cast
 
 from crispy_forms.layout import Div, Layout
 
-from planner.engine.core import quantities
-from planner.engine.core.assumptions import assumed_fields
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.editing.assumptions import assumed_fields
 from planner.engine.core.grouping import by_key, common
-from planner.engine.core.kept_hosts import other_nodes
-from planner.engine.core.known_hardware.tables import VENDOR_NAMES
+from planner.engine.core.hardware.known_hardware.tables import VENDOR_NAMES
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import other_nodes
+from planner.engine.core.text import quantities
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.designer.node_copies import NODE_NAME_FIELD
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.questions.question import AnswersError

@@ -4,10 +4,10 @@ from collections.abc import Callable, Sequence
 
 from crispy_forms.layout import Div
 
-from planner.engine.core.baseline import Device, existing_device
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import common
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import Device, existing_device
+from planner.engine.core.text.formatting import join_names
 from planner.engine.designer.kept_or_new import (
     new_devices_of,
     predecessors,

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from planner.engine.core.formatting import join_names
+from planner.engine.core.text.formatting import join_names
 from planner.engine.schema import Node, StorageArray, Switch
 from planner.web.wizard.fields import Checkbox
 

@@ -6,8 +6,8 @@ from typing import Any
 from django.http import HttpResponse
 from django.shortcuts import render
 
-from planner.engine.core.kept_hosts import existing_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import existing_hosts
 from planner.engine.rules import Report
 from planner.engine.sizing.node_count import site_count
 from planner.web.http import PageRequest

@@ -3,7 +3,7 @@
 from collections import defaultdict
 from dataclasses import dataclass, replace
 
-from planner.engine.core.device_ids import with_keys_updated
+from planner.engine.core.running.device_ids import with_keys_updated
 from planner.engine.documents.proposal.english.words import money
 from planner.engine.documents.proposal.hardware_prices import plan_prices
 from planner.engine.documents.proposal.languages import LANGUAGES

@@ -1,6 +1,6 @@
 """Reads a server's or an array's product name, which the wizard asks for in one field."""
 
-from planner.engine.core.hardware import model_name, split_vendor
+from planner.engine.core.hardware.components import model_name, split_vendor
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, StorageArray
 

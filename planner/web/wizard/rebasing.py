@@ -7,8 +7,8 @@ every other field takes its text from the newer plan.
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.web.wizard.row_table import RowTable
 from planner.web.wizard.step_form import StepForm
 from planner.web.wizard.steps import Step

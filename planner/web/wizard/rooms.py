@@ -5,9 +5,9 @@ from typing import Any
 
 from crispy_forms.layout import Div, Field
 
-from planner.engine.core import quantities
+from planner.engine.core.hardware.rooms import has_like_rooms, room_routes, rooms_of
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import has_like_rooms, room_routes, rooms_of
+from planner.engine.core.text import quantities
 from planner.engine.designer.questions.between_rooms import NEITHER_ROOM, arrays, witness_room
 from planner.engine.designer.questions.room_limits import obstacles, why_rooms_are_fixed
 from planner.engine.designer.questions.rooms import MAX_NAME_LENGTH, UNNAMED, USUAL_NAMES

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from django import forms
 
-from planner.engine.core.labels import lower_first
+from planner.engine.core.text.labels import lower_first
 
 if TYPE_CHECKING:
     from planner.web.wizard.step_form import StepForm

@@ -2,7 +2,7 @@
 
 from crispy_forms.layout import Div
 
-from planner.engine.core.similar_nodes import NodeGroup
+from planner.engine.core.hardware.similar_nodes import NodeGroup
 from planner.engine.designer.questions.cards import NodeCards, cards_of
 from planner.engine.designer.unlike_cards import unlike_nodes
 from planner.web.wizard.card_table import CardTable

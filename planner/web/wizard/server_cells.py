@@ -2,12 +2,12 @@
 
 from typing import Any
 
-from planner.engine.core import quantities
-from planner.engine.core.formatting import plain_text
-from planner.engine.core.hardware import model_name
-from planner.engine.core.known_hardware.processors import processor_vendor
-from planner.engine.core.known_hardware.tables import VENDOR_NAMES
-from planner.engine.core.processor_counts import processor_count
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.hardware.known_hardware.processors import processor_vendor
+from planner.engine.core.hardware.known_hardware.tables import VENDOR_NAMES
+from planner.engine.core.text import quantities
+from planner.engine.core.text.formatting import plain_text
+from planner.engine.core.text.processor_counts import processor_count
 from planner.engine.designer.questions.descriptions import is_model_name
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.questions.server_texts import DETAILS, parse_server

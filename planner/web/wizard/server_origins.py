@@ -1,10 +1,10 @@
 """The Nodes step of a planned change, on which each row of servers is either kept or new."""
 
-from planner.engine.core.added_parts import differs
-from planner.engine.core.baseline import existing_device
-from planner.engine.core.device_origins import with_origins_recorded
-from planner.engine.core.known_hardware.processors import processor_vendor
+from planner.engine.core.hardware.known_hardware.processors import processor_vendor
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import differs
+from planner.engine.core.running.baseline import existing_device
+from planner.engine.core.running.device_origins import with_origins_recorded
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.questions.servers import Server
 from planner.engine.schema import Node

@@ -6,10 +6,10 @@ from functools import cached_property
 from typing import Any
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_hosts, other_nodes
+from planner.engine.core.hardware.rooms import has_like_rooms
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import NODES
-from planner.engine.core.rooms import has_like_rooms
+from planner.engine.core.running.kept_hosts import kept_hosts, other_nodes
+from planner.engine.core.text.quantities import NODES
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.node_copies import with_node_count
 from planner.engine.designer.questions.question import AnswersError

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from crispy_forms.layout import Fieldset
 
-from planner.engine.core.labels import choices, label
-from planner.engine.core.quantities import CALS
-from planner.engine.core.software import may_sell_software
+from planner.engine.core.text.labels import choices, label
+from planner.engine.core.text.quantities import CALS
+from planner.engine.core.workload.software import may_sell_software
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.questions.software import SOFTWARE_FIELDS, read_vm_names
 from planner.engine.schema import Software

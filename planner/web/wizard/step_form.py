@@ -8,10 +8,10 @@ from crispy_forms.helper import FormHelper
 from crispy_forms.layout import Field, Layout
 from django import forms
 
-from planner.engine.core.baseline import Device
-from planner.engine.core.formatting import plain_text
-from planner.engine.core.labels import lower_first
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.running.baseline import Device
+from planner.engine.core.text.formatting import plain_text
+from planner.engine.core.text.labels import lower_first
 from planner.engine.designer.answering import answers_of
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.schema.fields import Version

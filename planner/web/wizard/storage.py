@@ -4,15 +4,15 @@ from typing import Any, ClassVar
 
 from crispy_forms.layout import Div, Layout
 
-from planner.engine.core import quantities
-from planner.engine.core.array_types import uses_single_subnet
-from planner.engine.core.formatting import choice as choice_label
 from planner.engine.core.grouping import common
-from planner.engine.core.hardware import model_name
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.labels import version_name
+from planner.engine.core.hardware.array_types import uses_single_subnet
+from planner.engine.core.hardware.components import model_name
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.quantities import in_terabytes
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text import quantities
+from planner.engine.core.text.formatting import choice as choice_label
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.text.quantities import in_terabytes
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.questions.descriptions import SIZE_OR_COUNT
 from planner.engine.designer.questions.pool import has_simple_drives

@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from planner.engine.core.array_types import is_active_passive, is_single_controller_nas
-from planner.engine.core.assumptions import assumed_fields
-from planner.engine.core.guessed_hardware import has_guessed_controllers
+from planner.engine.core.editing.assumptions import assumed_fields
+from planner.engine.core.hardware.array_types import is_active_passive, is_single_controller_nas
+from planner.engine.core.running.guessed_hardware import has_guessed_controllers
 from planner.engine.designer.questions.shared_storage import controllers
 from planner.engine.designer.stages.controllers import STANDBY
 from planner.engine.schema import StorageArray

@@ -2,10 +2,10 @@
 
 from typing import Any, NamedTuple
 
-from planner.engine.core import quantities
-from planner.engine.core.formatting import choice as choice_label
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import in_terabytes
+from planner.engine.core.text import quantities
+from planner.engine.core.text.formatting import choice as choice_label
+from planner.engine.core.text.quantities import in_terabytes
 from planner.engine.designer.questions.pool import MEDIA, Cache, drive_of
 from planner.engine.sizing.pool import MAX_DRIVES, NVME, Pool
 from planner.web.wizard.fields import AmountField, select

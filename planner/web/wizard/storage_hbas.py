@@ -1,7 +1,7 @@
 """The Storage step's questions about HBAs and Fibre Channel switches."""
 
-from planner.engine.core.guessed_hardware import guessed_topics
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.running.guessed_hardware import guessed_topics
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.designer.answering import answers_of
 from planner.engine.designer.questions.shared_storage import OVER_HBAS, hba_cards, hba_ports
 from planner.engine.designer.stages.switches import switch_names

@@ -11,8 +11,12 @@ from planner.engine.analysis.capacity.array_space import (
 from planner.engine.analysis.capacity.storage_need import sizes_after_retirement
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.analysis.resiliency import RESILIENCY_WORDS
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import (
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.grouping import by_key, common
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
+from planner.engine.core.running.kept_hosts import other_nodes
+from planner.engine.core.text.formatting import (
     GIB_PER_TIB,
     and_list,
     gib_to_tb,
@@ -23,10 +27,6 @@ from planner.engine.core.formatting import (
     tb,
     with_unit,
 )
-from planner.engine.core.grouping import by_key, common
-from planner.engine.core.guessed_hardware import GUESSED_VOLUMES, has_guessed_volumes
-from planner.engine.core.kept_hosts import other_nodes
-from planner.engine.core.plan import Plan
 
 MIN_SPARE_SHARE = 0.1  # the share of an array from which its unassigned capacity is mentioned
 

@@ -6,9 +6,9 @@ from typing import Any
 
 from crispy_forms.layout import Div
 
-from planner.engine.core import quantities
-from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import is_client_hardware
+from planner.engine.core.text import quantities
 from planner.engine.designer.questions.kept_switches import kept_switches, switch_group
 from planner.engine.designer.stages.switches import switch_names
 from planner.engine.schema import Switch

@@ -5,9 +5,9 @@ from typing import Any
 from django import forms
 from django.http import QueryDict
 
-from planner.engine.core import open_cabling
-from planner.engine.core.open_cabling import SwitchKind
 from planner.engine.core.plan import Plan
+from planner.engine.core.running import open_cabling
+from planner.engine.core.running.open_cabling import SwitchKind
 
 NOT_KNOWN = ("", "Not known")
 DIRECT = "direct"

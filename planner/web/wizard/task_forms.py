@@ -12,7 +12,7 @@ from planner.engine.change_plan.keys import own_key
 from planner.engine.change_plan.model import DOWNTIME_LABELS, Downtime
 from planner.engine.change_plan.own_edits import STATED_DOWNTIMES, statable_downtimes
 from planner.engine.core.plan import Plan
-from planner.engine.core.typed_times import read_minutes
+from planner.engine.core.text.typed_times import read_minutes
 from planner.engine.schema import OwnTask, OwnWork, TaskEdit
 from planner.engine.schema.work import MAX_MINUTES
 from planner.web.forms.fields import ParsedField

@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 from itertools import groupby
 
 from planner.engine.change_plan import ChangePlan, ProjectDates, Task
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.vm_moves.choices import subscription_end
 
 MAX_LISTED_WAVES = 15

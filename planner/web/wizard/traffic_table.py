@@ -6,8 +6,8 @@ from typing import NamedTuple
 
 from django import forms
 
-from planner.engine.core.formatting import plain_text
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import plain_text
 from planner.engine.designer.port_traffic import Ports, ports_of, traffic_types
 from planner.engine.designer.questions.cards import Card, card_ports
 from planner.engine.designer.running_cluster import is_description

@@ -8,10 +8,10 @@ from django.contrib import messages
 from django.http import HttpResponse
 from django.utils.datastructures import MultiValueDict
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.labels import version_name
+from planner.engine.core.hardware.rooms import are_same_sites, rooms_of
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import are_same_sites, rooms_of
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import version_name
 from planner.engine.designer.answering import answers_of
 from planner.engine.designer.questions.room_limits import why_rooms_are_fixed
 from planner.engine.designer.questions.rooms import with_rooms

@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import replace
 
-from planner.engine.core.quantities import Quantity
+from planner.engine.core.text.quantities import Quantity
 from planner.web.grid.lists import VMS
 from planner.web.grid.pasted_rows import PastedRows, read_pasted
 

@@ -3,9 +3,9 @@
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from planner.engine.core.formatting import GIB_PER_TIB
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import FREE_PERCENT, GIB_PER_TB, VOLUME_SIZE
+from planner.engine.core.text.formatting import GIB_PER_TIB
+from planner.engine.core.text.quantities import FREE_PERCENT, GIB_PER_TB, VOLUME_SIZE
 from planner.engine.designer.questions.volume_texts import free_space_gib, free_space_quantity
 from planner.engine.designer.questions.volumes import VolumeRow, superseded_guesses, volume_rows
 from planner.engine.designer.stages.storage import shared_volumes

@@ -11,7 +11,7 @@ from django.views.decorators.http import require_http_methods
 
 from planner.engine.change_plan import dated_tasks
 from planner.engine.change_plan.new_cluster.fixed_waves import is_regrouped, planned_waves
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.models import Action, Plan as PlanRow
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.shared_changes import lock_project

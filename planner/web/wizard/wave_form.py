@@ -16,9 +16,9 @@ from planner.engine.change_plan.new_cluster.wave_editing import (
     with_vms_moved,
 )
 from planner.engine.change_plan.new_cluster.wave_members import WaveMember
-from planner.engine.core.formatting import date, join_names, storage_size
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import date, join_names, storage_size
 from planner.engine.schema import OwnWork
 from planner.services.plans.started_waves import WaveProgress
 from planner.web.forms.planned_day import PlannedDayField

@@ -8,10 +8,10 @@ from django import forms
 from django.http import QueryDict
 from django.utils import timezone
 
-from planner.engine.core.closed_dates import calendar_faults
-from planner.engine.core.formatting import date
-from planner.engine.core.maintenance_window import WEEKDAYS, window_faults
-from planner.engine.core.typed_times import read_hours, read_time_of_day
+from planner.engine.core.dates.closed_dates import calendar_faults
+from planner.engine.core.dates.maintenance_window import WEEKDAYS, window_faults
+from planner.engine.core.text.formatting import date
+from planner.engine.core.text.typed_times import read_hours, read_time_of_day
 from planner.engine.schema import MaintenanceWindow, OwnWork
 from planner.engine.schema.work import MAX_CLOSED_DATES
 from planner.models import Team

@@ -5,9 +5,15 @@ from datetime import date, timedelta
 from typing import NamedTuple
 
 from planner.engine.change_plan.timetable import date_range
-from planner.engine.core.maintenance_window import weekday_numbers
-from planner.engine.core.public_holidays import public_holidays
-from planner.engine.core.working_days import DAY, SATURDAY, closed_period, reason_of, working_days
+from planner.engine.core.dates.maintenance_window import weekday_numbers
+from planner.engine.core.dates.public_holidays import public_holidays
+from planner.engine.core.dates.working_days import (
+    DAY,
+    SATURDAY,
+    closed_period,
+    reason_of,
+    working_days,
+)
 from planner.engine.schema import ClosedDates, OwnWork
 
 MIN_MONTHS = 2

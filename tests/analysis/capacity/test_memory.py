@@ -5,7 +5,7 @@ import pytest
 from planner.engine import plan_json
 from planner.engine.analysis.capacity.memory import SumLine, memory_after_failures, node_memory
 from planner.engine.analysis.capacity.storage_pool import drive_roles
-from planner.engine.core.formatting import format_rounded
+from planner.engine.core.text.formatting import format_rounded
 from planner.engine.schema import CapacityPolicy, Cluster, ClusterProperties, Drive
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm, storage
 

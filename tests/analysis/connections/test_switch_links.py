@@ -11,9 +11,9 @@ from planner.engine.analysis.connections.switch_links import (
 )
 from planner.engine.analysis.connections.switch_networks import link_networks, uplink_networks
 from planner.engine.analysis.failures import Component, simulate_failure
-from planner.engine.core.merge import merge
-from planner.engine.core.plan_templates import for_other_clients
-from planner.engine.core.renaming import rename_references
+from planner.engine.core.editing.merge import merge
+from planner.engine.core.editing.plan_templates import for_other_clients
+from planner.engine.core.editing.renaming import rename_references
 from planner.engine.designer.answering import derive
 from planner.engine.rules.checks.failures.single_points import single_switch
 from tests.sizing.answer_sets import answers_of

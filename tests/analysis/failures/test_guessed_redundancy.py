@@ -5,7 +5,7 @@ import pytest
 from planner.engine.analysis.failures import simulate_failure
 from planner.engine.analysis.failures.components import components_of
 from planner.engine.analysis.failures.effects import UNKNOWN, UNNOTICED
-from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.assumptions import with_entered
 from planner.engine.designer.quick_start import quick_start

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan.build_obstacle import build_obstacle
-from planner.engine.core.formatting import gib
+from planner.engine.core.text.formatting import gib
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.recommendation.considerations import considerations
 from planner.engine.recommendation.search import recommend

@@ -11,7 +11,7 @@ from django.db import connection
 from clusterwright import quick_start
 from planner import __version__
 from planner.engine.change_plan import change_plan
-from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.documents.build_progress import step_progress
 from planner.engine.schema import MigrationChoices
 from planner.models import Guest, ShareLink, User

@@ -10,7 +10,7 @@ from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.analysis.connections.switch_links import switch_links, uplinks
 from planner.engine.analysis.placement import place_all
 from planner.engine.analysis.placement.model import instance_names
-from planner.engine.core.host_ports import physical_port
+from planner.engine.core.hardware.host_ports import physical_port
 from planner.engine.core.paths import path
 from planner.engine.diagrams.cluster.memory_grid import GAPS
 from planner.engine.schema import Certification

@@ -4,8 +4,8 @@ import re
 from dataclasses import replace
 
 from planner.engine.analysis.network_atc import with_network_atc
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import VERSIONS, at_least
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.troubleshooting import remedies
 from planner.engine.documents.content.steps import Commands, instructions, plain_lines

@@ -6,9 +6,9 @@ import pytest
 
 from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.change_plan.kept_hosts.work import EnableCompatibility
-from planner.engine.core.baseline import start_change
+from planner.engine.core.dates.project_dates import FinishedTask
 from planner.engine.core.paths import with_value
-from planner.engine.core.project_dates import FinishedTask
+from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.build_progress import all_tasks
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.proposal.english.offered_work import offered_work

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import VERSIONS
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.data_file import plan_data
 from planner.engine.documents.build_steps.script_folder import script_folder

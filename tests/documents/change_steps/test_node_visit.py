@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.change_steps import task_steps, way_back_steps
 from tests.documents.change_steps.changes import change, second_subnet, sound
 from tests.documents.change_steps.reading import actions, first_task, steps_of, text_of

@@ -8,8 +8,8 @@ import pytest
 
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.work import Kind
-from planner.engine.core.baseline import start_change, with_baseline
 from planner.engine.core.paths import map_parts, with_value
+from planner.engine.core.running.baseline import start_change, with_baseline
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.change_steps import task_steps, way_back_steps
 from planner.engine.documents.change_steps.procedures import PROCEDURES

@@ -6,8 +6,8 @@ from functools import cache
 
 import pytest
 
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part
+from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.content.steps import Checklist
 from tests.documents.change_steps.changes import pool, sound
 from tests.documents.change_steps.reading import steps_of, text_of

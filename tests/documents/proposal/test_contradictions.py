@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.baseline import start_change
-from planner.engine.core.host_ports import is_direct
+from planner.engine.core.hardware.host_ports import is_direct
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.planned_changes import add_node
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.deal.needs import needed_purchases

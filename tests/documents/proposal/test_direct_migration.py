@@ -1,6 +1,6 @@
 """A proposal says what direct cables between two servers are for."""
 
-from planner.engine.core.formatting import gbps
+from planner.engine.core.text.formatting import gbps
 from planner.engine.recommendation import recommend
 from tests.documents.proposal.test_promises import sections
 from tests.documents.proposal.test_running_cluster import first_table

@@ -7,7 +7,7 @@ import pytest
 
 import clusterwright
 from planner.engine.change_plan import change_plan
-from planner.engine.core.formatting import date, hours
+from planner.engine.core.text.formatting import date, hours
 from planner.engine.documents.content.blocks import Bullets, Table
 from planner.engine.documents.proposal.english.task_phrases import describe_effect
 from planner.engine.documents.proposal.preparation import document, prepare

@@ -9,8 +9,8 @@ import pytest
 from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.change_plan.durations import MINUTES
 from planner.engine.change_plan.timetable import date_range
-from planner.engine.core.formatting import date, storage_size
 from planner.engine.core.paths import with_value
+from planner.engine.core.text.formatting import date, storage_size
 from planner.engine.documents.chapters.host_states import failover_notice
 from planner.engine.documents.proposal.build_days import build_days, missing_days
 from planner.engine.documents.proposal.change_days import phase_visits

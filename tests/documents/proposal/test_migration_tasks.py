@@ -9,7 +9,7 @@ import pytest
 from planner import cli
 from planner.engine import plan_json
 from planner.engine.change_plan import dated_clusters, dated_tasks
-from planner.engine.core.formatting import hours
+from planner.engine.core.text.formatting import hours
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.content.blocks import Table
 from planner.engine.documents.proposal.dated_work import with_dated_phases

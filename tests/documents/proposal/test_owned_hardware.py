@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.plan_templates import for_other_clients
+from planner.engine.core.editing.plan_templates import for_other_clients
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.preparation import paper_check

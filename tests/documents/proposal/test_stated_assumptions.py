@@ -5,7 +5,7 @@ from functools import cache
 
 import pytest
 
-from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.designer.assumptions import with_entered
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.content.blocks import Table

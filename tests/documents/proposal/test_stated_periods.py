@@ -8,7 +8,7 @@ import pytest
 
 from planner.engine.change_plan import ProjectDates, dated_tasks
 from planner.engine.change_plan.deadlines import missed_deadlines
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.proposal.dated_work import option_work
 from planner.engine.documents.proposal.english.deadlines import summarize_support_gap
 from planner.engine.documents.proposal.english.task_phrases import describe_work

@@ -8,7 +8,7 @@ import pytest
 from planner.engine.analysis.backup_storage import backup_tb
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.work import AddTemporaryController
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.deal.covers import listed_kind
 from planner.engine.documents.proposal.preparation import remarks

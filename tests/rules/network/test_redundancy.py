@@ -3,7 +3,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.analysis.failures import Component, simulate_failure
-from planner.engine.core.accepted_findings import subject_state
+from planner.engine.core.editing.accepted_findings import subject_state
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import Problem, Unknown, check
 from planner.engine.rules.checks.network.redundancy import shared_card, shared_switch

@@ -4,7 +4,7 @@ from functools import cache
 
 import pytest
 
-from planner.engine.core.pending_purchases import has_pending_purchases
+from planner.engine.core.running.pending_purchases import has_pending_purchases
 from planner.services.plans.saving import create_plan
 from planner.web.api.plans import MARKS_IN_TODAY, WORK_RECORDED
 from tests.support.projects import plans_of, reloaded

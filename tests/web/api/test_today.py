@@ -5,7 +5,7 @@ import json
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot
 from tests.support.projects import a_running_project, reloaded

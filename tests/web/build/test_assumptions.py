@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.designer.answering import derive
 from planner.engine.designer.reasons import REASONS
 from planner.engine.schema import Assumption, Client

@@ -14,8 +14,8 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.analysis.placement.model import vm_instances
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.paths import change_part
-from planner.engine.core.renaming import without_broken_references
 from planner.engine.designer.stages.vms import vm_row
 from planner.services.plans.saving import create_plan, save_with_others
 from tests.second_week.action_counts import PROPERTY

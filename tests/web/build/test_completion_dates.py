@@ -7,8 +7,8 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.change_plan import dated_tasks
+from planner.engine.core.dates.project_dates import FinishedTask
 from planner.engine.core.paths import with_value
-from planner.engine.core.project_dates import FinishedTask
 from planner.engine.documents.build_progress import all_tasks
 from planner.engine.offers.schema import Offer
 from planner.services.build_records import mark_tasks_complete, record_state

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from clusterwright import quick_start
-from planner.engine.core.baseline import start_change
 from planner.engine.core.paths import change_part, part_at, with_value
+from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.acceptance.rounds import acceptance_rounds
 from planner.engine.documents.build_progress import acceptance_progress, all_tasks
 from planner.engine.documents.chapters.build_record import build_record

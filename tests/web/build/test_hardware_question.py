@@ -6,7 +6,7 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.engine.core.hardware import model_of
+from planner.engine.core.hardware.components import model_of
 from planner.engine.designer.answering import derive
 from planner.engine.schema import Certification, Processor
 from planner.services import library

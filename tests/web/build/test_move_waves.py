@@ -10,7 +10,7 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import MaintenanceWindow, MigrationChoices, OwnWork

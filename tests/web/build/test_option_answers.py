@@ -5,8 +5,8 @@ from django.urls import reverse
 
 from clusterwright import quick_start
 from planner.engine.change_plan import change_plan
-from planner.engine.core.guessed_hardware import guessed_topics
-from planner.engine.core.stored_baseline import starts_from
+from planner.engine.core.running.guessed_hardware import guessed_topics
+from planner.engine.core.running.stored_baseline import starts_from
 from planner.engine.designer import planned_changes
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check

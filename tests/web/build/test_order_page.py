@@ -5,7 +5,7 @@ import datetime
 import pytest
 from django.utils import timezone
 
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.projects.stages import set_closed
 from tests.support.jobs import job_at, main_text, open_page

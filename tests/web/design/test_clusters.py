@@ -6,9 +6,9 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
-from planner.engine.core.ownership import existing_server
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts
+from planner.engine.core.running.ownership import existing_server
 from planner.engine.importers.server_list import ServerOffer
 from planner.engine.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.engine.schema import Client

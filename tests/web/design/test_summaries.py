@@ -10,7 +10,7 @@ from django.utils.html import strip_tags
 
 from planner.engine.analysis.capacity.storage_pool import pool_space
 from planner.engine.analysis.capacity.usable_storage import usable_storage_gib
-from planner.engine.core.formatting import storage_size
+from planner.engine.core.text.formatting import storage_size
 from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, page_svg
 from planner.engine.schema import Quorum, Witness
 from planner.models import Membership

@@ -6,13 +6,13 @@ import pytest
 from crispy_forms.utils import render_crispy_form
 from django.http import QueryDict
 
-from planner.engine.core.amounts import AmountReader
 from planner.engine.core.field_paths import leaves
-from planner.engine.core.name_series import next_name
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import field_annotations, part_of
-from planner.engine.core.subject_labels import position_text
-from planner.engine.core.typed_addresses import read_subnet
+from planner.engine.core.text.amounts import AmountReader
+from planner.engine.core.text.name_series import next_name
+from planner.engine.core.text.subject_labels import position_text
+from planner.engine.core.text.typed_addresses import read_subnet
 from planner.engine.schema import (
     AcceptedFinding,
     Assumption,

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.kept_hosts import existing_hosts
+from planner.engine.core.running.kept_hosts import existing_hosts
 from planner.engine.schema import (
     AcceptedFinding,
     ArrayPort,

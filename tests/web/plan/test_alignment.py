@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from planner.engine import plan_json
 from planner.engine.core.paths import replace_at
-from planner.engine.core.vms import total_load
+from planner.engine.core.workload.vms import total_load
 from planner.engine.importers.vms.inventory import Inventory, SourceDisk, SourceVm
 from planner.models import Guest, Membership, Plan as PlanRow
 from planner.services.api_tokens import create_token

@@ -7,7 +7,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
-from planner.engine.core.assumptions import confirm
+from planner.engine.core.editing.assumptions import confirm
 from planner.engine.core.paths import replace_at
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import default_answers

@@ -9,7 +9,7 @@ import pytest
 from django.urls import reverse
 
 from planner.engine import rules
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.quick_start import quick_start

@@ -8,7 +8,7 @@ from lxml import html
 
 from planner.engine import schema
 from planner.engine.core.plan import Plan
-from planner.engine.core.question_sentences import QUESTIONS
+from planner.engine.core.text.question_sentences import QUESTIONS
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.chapters.verdict_reason import supported_sentence
 from planner.engine.rules import check

@@ -6,9 +6,9 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.engine import plan_json
-from planner.engine.core.baseline import existing_device, start_change
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import with_value
-from planner.engine.core.rename_detection import apply_renames
+from planner.engine.core.running.baseline import existing_device, start_change
 from planner.models import Plan as PlanRow
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot

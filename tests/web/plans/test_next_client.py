@@ -6,9 +6,9 @@ import pytest
 from django.urls import reverse
 
 from planner.engine import plan_json
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.plan_templates import for_other_clients
 from planner.engine.core.paths import with_value
-from planner.engine.core.plan_templates import for_other_clients
 from planner.engine.designer.answering import answers_of
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import OwnStep, OwnWork

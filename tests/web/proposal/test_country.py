@@ -5,7 +5,7 @@ import datetime
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.formatting import clock_time
+from planner.engine.core.text.formatting import clock_time
 from planner.engine.documents.proposal.english.date_style import month_first
 from planner.engine.documents.proposal.english.offered_work import offered_work
 from planner.engine.offers.schema import Edit

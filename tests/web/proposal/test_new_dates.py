@@ -10,9 +10,9 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.change_plan import dated_tasks, dating, scheduler
-from planner.engine.core.formatting import date
+from planner.engine.core.dates.working_days import DAY
 from planner.engine.core.paths import with_value
-from planner.engine.core.working_days import DAY
+from planner.engine.core.text.formatting import date
 from planner.engine.documents.proposal.english import migration_work
 from planner.engine.offers.offer_json import dumps
 from planner.engine.offers.phases import ASSESSMENT_PHASES

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.engine.documents.proposal.english.prices import price_sheet
 from planner.engine.schema import MigrationChoices
 from planner.services.plans.saving import create_plan, save_plan

@@ -3,7 +3,7 @@ import re
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.formatting import gib
+from planner.engine.core.text.formatting import gib
 from planner.engine.schema import VmDisk
 from planner.services.plans.saving import create_plan
 from tests.documents.proposal.reading import Html

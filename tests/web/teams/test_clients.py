@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.core.client_names import normalize_client_name
+from planner.engine.core.text.client_names import normalize_client_name
 from planner.engine.schema import Client
 from planner.models import Guest, Plan as PlanRow
 from planner.services.clients import clients

@@ -11,7 +11,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.engine.core.hardware import model_of
+from planner.engine.core.hardware.components import model_of
 from planner.engine.schema import Certification, Processor
 from planner.models import Event, Guest, LibraryEntry, Membership
 from planner.services import library

@@ -7,7 +7,7 @@ from django.test import Client as Web
 from django.urls import reverse
 
 from planner.engine import plan_json
-from planner.engine.core.plan_templates import remove_client
+from planner.engine.core.editing.plan_templates import remove_client
 from planner.engine.schema import Cable, Cluster, Interface, NicTeam, Vm, VmNic
 from planner.models import LibraryEntry, Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.assumptions import confirm_edited
+from planner.engine.core.editing.assumptions import confirm_edited
 from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan

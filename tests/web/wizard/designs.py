@@ -4,7 +4,7 @@ import json
 import re
 from pathlib import Path
 
-from planner.engine.core.value_changes import changes
+from planner.engine.core.editing.value_changes import changes
 from planner.engine.designer.port_traffic import TRAFFIC
 from planner.engine.designer.quick_start import quick_start
 

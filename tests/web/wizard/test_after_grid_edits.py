@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.analysis.several_clusters import addresses_used_twice
-from planner.engine.core.assumptions import assumed_places
+from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import Level, check
 from planner.models import Plan as PlanRow

@@ -3,7 +3,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.recommendation import recommend
 from planner.engine.rules import RULES, check
 from planner.engine.rules.port_layout import CARD_RULES, TRAFFIC_RULES, depends_on_guessed_layout

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.core.assumptions import assumed_places, confirm
+from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.core.paths import map_parts, replace_at, with_value
 from planner.engine.designer.nic_cards import card_model
 from planner.engine.designer.quick_start import quick_start

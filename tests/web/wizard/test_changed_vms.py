@@ -7,8 +7,8 @@ import pytest
 from planner.engine.analysis.capacity.array_space import is_calculated_minimum
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.new_cluster.dropped_vms import dropped_vms
-from planner.engine.core.guessed_hardware import guessed_hardware, guessed_volumes
-from planner.engine.core.vm_origins import new_rows, new_vm_count
+from planner.engine.core.running.guessed_hardware import guessed_hardware, guessed_volumes
+from planner.engine.core.workload.vm_origins import new_rows, new_vm_count
 from planner.services.plans.today import become_today, create_project
 from planner.web.grid.sections import BY_SLUG
 from tests.change_plan.replacements import offline_move

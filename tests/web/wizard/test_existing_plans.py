@@ -5,8 +5,8 @@ from ipaddress import ip_network
 
 import pytest
 
-from planner.engine.core.assumptions import assumed_places
-from planner.engine.core.hardware import change_parts
+from planner.engine.core.editing.assumptions import assumed_places
+from planner.engine.core.hardware.components import change_parts
 from planner.engine.core.paths import replace_at
 from planner.engine.core.plan import Plan
 from planner.engine.designer.quick_start import quick_start

@@ -3,7 +3,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.stored_baseline import starts_from
+from planner.engine.core.running.stored_baseline import starts_from
 from planner.models import Guest, Project
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project

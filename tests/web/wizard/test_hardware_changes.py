@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.engine.core.baseline import start_change
-from planner.engine.core.formatting import TIMES
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.text.formatting import TIMES
 from planner.engine.designer.quick_start import quick_start
 from planner.web.wizard.hardware_changes import describe_hardware, describe_licenses
 from tests.support.running import running_cluster

@@ -3,9 +3,9 @@
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.baseline import start_change
-from planner.engine.core.health import was_found_healthy, without_health
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.running.health import was_found_healthy, without_health
 from planner.engine.documents.build_progress import step_progress
 from planner.engine.documents.printing import build_plan_document
 from planner.engine.importers.cluster_report import new_plan

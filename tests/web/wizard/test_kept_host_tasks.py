@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.change_plan import change_plan, dated_tasks
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.services.project_dates import project_dates
 from tests.support.kept_host_input import ESXI_INPUT, ONE_HOST_INPUT
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts, with_older_guests

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts, other_nodes
+from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts, other_nodes
 from planner.engine.designer.quick_start import quick_start
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
 from tests.support.stored import now

@@ -5,8 +5,13 @@ from functools import cache
 import pytest
 
 from planner.engine.comparison.planned_values import planned_values
-from planner.engine.core.baseline import devices, existing_device, retired_devices, start_change
 from planner.engine.core.paths import with_value
+from planner.engine.core.running.baseline import (
+    devices,
+    existing_device,
+    retired_devices,
+    start_change,
+)
 from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.designer.planned_changes import add_node, replace_servers
 from planner.engine.offers.pieces import pieces

@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine import plan_json
 from planner.engine.analysis.capacity.owned_licenses import unlicensed_cores
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import change_part
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.quick_start import quick_start

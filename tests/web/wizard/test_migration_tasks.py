@@ -8,8 +8,8 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.formatting import hours
 from planner.engine.core.paths import replace_at, with_value
+from planner.engine.core.text.formatting import hours
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.diagrams.cluster.old_hosts import draw_old_hosts
 from planner.engine.schema import (

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.assumptions import assumed_places
-from planner.engine.core.hardware import model_of
+from planner.engine.core.editing.assumptions import assumed_places
+from planner.engine.core.hardware.components import model_of
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Certification, Node, StorageArray
 from planner.models import Membership, Plan as PlanRow, Team

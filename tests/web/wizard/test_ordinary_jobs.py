@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.ownership import added_memory_gib
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.running.ownership import added_memory_gib
 from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.today import create_project, plan_change
 from tests.support.kept_hosts import one_kept_host

@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 
 import planner
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.models import Plan as PlanRow
 from tests.support.stored import now
 from tests.web.wizard.pages import STEPS, Page, a_file, open_step, visit

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.guessed_hardware import RESULTS_ON_GUESSES, guessed_hardware
-from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.running.guessed_hardware import RESULTS_ON_GUESSES, guessed_hardware
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Node
 from planner.services.plans.stored_plan import snapshot

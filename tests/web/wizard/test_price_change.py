@@ -1,6 +1,6 @@
 """The review of an edit states the total that the proposal has after saving."""
 
-from planner.engine.core.baseline import start_change
+from planner.engine.core.running.baseline import start_change
 from planner.services.offers.option_prices import option_prices
 from planner.services.offers.options import add_option
 from tests.documents.change_steps.changes import sound

@@ -7,11 +7,11 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import resolve, reverse
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.assumptions import assumed_places, confirm, is_assumed
-from planner.engine.core.baseline import start_change
-from planner.engine.core.guessed_hardware import guessed_volumes
+from planner.engine.core.editing.assumptions import assumed_places, confirm, is_assumed
+from planner.engine.core.hardware.rooms import has_like_rooms, mirror_array, room_routes, rooms_of
 from planner.engine.core.paths import with_value
-from planner.engine.core.rooms import has_like_rooms, mirror_array, room_routes, rooms_of
+from planner.engine.core.running.baseline import start_change
+from planner.engine.core.running.guessed_hardware import guessed_volumes
 from planner.engine.designer.answering import with_design
 from planner.engine.designer.planned_changes import replace_servers
 from planner.engine.documents.proposal.english.measures import describe_scope

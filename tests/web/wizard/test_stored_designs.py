@@ -12,7 +12,7 @@ import pytest
 
 from planner.engine import plan_json
 from planner.engine.analysis.capacity.volume_space import volume_spaces
-from planner.engine.core.assumptions import confirm
+from planner.engine.core.editing.assumptions import confirm
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.services.offers.first_offer import create_first_offer
 from tests.sizing.answer_sets import DATA

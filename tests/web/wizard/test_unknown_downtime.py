@@ -6,7 +6,7 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.known_hardware.processors import processor_vendor
+from planner.engine.core.hardware.known_hardware.processors import processor_vendor
 from planner.engine.core.paths import with_value
 from planner.engine.designer.planned_changes import replace_array, replace_servers
 from planner.models import Guest

@@ -4,8 +4,8 @@ import pytest
 from django.urls import reverse
 
 import clusterwright
-from planner.engine.core.formatting import hours
 from planner.engine.core.paths import with_value
+from planner.engine.core.text.formatting import hours
 from planner.services.plans.today import create_project
 from tests.change_plan.test_upgrade_methods import upgrade
 from tests.documents.change_steps.changes import sound

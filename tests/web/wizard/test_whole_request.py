@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.faults import InputError
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.open_questions import open_questions

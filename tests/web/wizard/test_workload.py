@@ -6,7 +6,7 @@ import pytest
 from django.urls import reverse
 
 from planner.engine import plan_json
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.limits import MAX_VMS, MAX_VOLUMES
 from planner.engine.designer.answering import derive
 from planner.engine.designer.quick_start import quick_start

@@ -3,15 +3,18 @@
 from dataclasses import dataclass, replace
 
 from planner.engine.analysis.plan_field import PlanField
-from planner.engine.core.added_parts import increase
-from planner.engine.core.assumptions import assumed_places, is_assumed
-from planner.engine.core.baseline import existing_device, is_client_hardware
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import GIB_PER_TIB, gib_to_tb
-from planner.engine.core.guessed_hardware import has_guessed_volumes, without_leftover_volumes
+from planner.engine.core.editing.assumptions import assumed_places, is_assumed
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.running.added_parts import increase
+from planner.engine.core.running.baseline import existing_device, is_client_hardware
+from planner.engine.core.running.guessed_hardware import (
+    has_guessed_volumes,
+    without_leftover_volumes,
+)
+from planner.engine.core.text.formatting import GIB_PER_TIB, gib_to_tb
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.schema import StorageArray, Volume
 
 LOG_LUN_GIB = 10  # holds the default Storage Replica log of 8 GB (fact REC-19)

@@ -14,8 +14,8 @@ from planner.engine.analysis.capacity.volume_space import spaces_to_check
 from planner.engine.analysis.placement.site_loss import site_lacks_memory, site_losses
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.placement.unplaced_vms import certainly_fits, certainly_lacks_room
-from planner.engine.core.assumptions import has_assumed_growth, is_assumed
 from planner.engine.core.caching import once_per_plan
+from planner.engine.core.editing.assumptions import has_assumed_growth, is_assumed
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
 from planner.engine.schema import StorageArray

@@ -7,7 +7,7 @@ from planner.engine.analysis.capacity.license_versions import license_edition, l
 from planner.engine.analysis.capacity.licenses import NodeLicenses, licenses, node_licenses
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import vms_by_guest
+from planner.engine.core.workload.vms import vms_by_guest
 from planner.engine.schema import Node
 from planner.engine.schema.fields import Edition, Version
 

@@ -5,10 +5,10 @@ therefore needs the guest's license, whichever version is installed on the node.
 """
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.guest_os import SERVERS
-from planner.engine.core.lifecycle import version_after
+from planner.engine.core.dates.lifecycle import version_after
 from planner.engine.core.plan import VERSIONS, Plan, at_least
-from planner.engine.core.vms import vms_by_guest_system
+from planner.engine.core.workload.guest_os import SERVERS
+from planner.engine.core.workload.vms import vms_by_guest_system
 from planner.engine.schema import Node, Vm
 from planner.engine.schema.fields import Edition, Version
 

@@ -17,12 +17,12 @@ from planner.engine.analysis.placement.input_order import largest_first
 from planner.engine.analysis.placement.model import instance_names, node_rooms, owner_sets_by_node
 from planner.engine.analysis.plan_field import PlanField
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.guest_os import is_desktop, parse_guest_os
-from planner.engine.core.known_hardware.nodes import known_cores
+from planner.engine.core.hardware.known_hardware.nodes import known_cores
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import vms_by_guest, vms_by_owners
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.workload.guest_os import is_desktop, parse_guest_os
+from planner.engine.core.workload.vms import vms_by_guest, vms_by_owners
 from planner.engine.schema import Node
 from planner.engine.schema.fields import Edition, Version
 

@@ -12,10 +12,10 @@ from dataclasses import dataclass
 from planner.engine.analysis.capacity.storage_pool import drive_roles
 from planner.engine.analysis.plan_field import PlanField
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import format_rounded, gib_to_tb, pluralize
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import clustered_load, clustered_vms
+from planner.engine.core.text.formatting import format_rounded, gib_to_tb, pluralize
+from planner.engine.core.workload.vms import clustered_load, clustered_vms
 from planner.engine.schema import Node
 
 MIN_RESERVE_GIB = 4.0  # MEM-04: the product's own rule is the larger of 4 GiB and 10%

@@ -15,13 +15,13 @@ from planner.engine.analysis.capacity.licenses import (
     licenses,
     licenses_in_a_set,
 )
-from planner.engine.core.added_parts import differs
-from planner.engine.core.baseline import existing_device, retired_devices
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import common
-from planner.engine.core.ownership import added_processors, can_be_today, with_ownership
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import VERSIONS, Plan, at_least
+from planner.engine.core.running.added_parts import differs
+from planner.engine.core.running.baseline import existing_device, retired_devices
+from planner.engine.core.running.ownership import added_processors, can_be_today, with_ownership
 from planner.engine.schema import Node, OwnedLicenses, Vm
 from planner.engine.schema.fields import Edition
 from planner.engine.schema.licenses import LicensedEdition, LicensedVersion

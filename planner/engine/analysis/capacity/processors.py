@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from planner.engine.analysis.plan_field import PlanField
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import clustered_load, clustered_vms
+from planner.engine.core.workload.vms import clustered_load, clustered_vms
 
 PRIORITIES = ("high", "medium", "low", "no_auto_start", None)
 

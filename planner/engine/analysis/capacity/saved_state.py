@@ -7,11 +7,11 @@ virtual disk.
 
 from typing import Literal
 
-from planner.engine.core.applications import applications
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.host_devices import has_assigned_device
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import stored_vms
+from planner.engine.core.workload.applications import applications
+from planner.engine.core.workload.host_devices import has_assigned_device
+from planner.engine.core.workload.vms import stored_vms
 from planner.engine.schema import Vm
 
 StopAction = Literal["ShutDown", "TurnOff"]

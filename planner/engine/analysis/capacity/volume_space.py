@@ -5,12 +5,12 @@ from dataclasses import dataclass, replace
 
 from planner.engine.analysis.capacity.saved_state import saved_state_gib, saving_vms_by_volume
 from planner.engine.analysis.plan_field import PlanField
-from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.guessed_hardware import guessed_volumes
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import Disk, disks_by_volume
+from planner.engine.core.running.guessed_hardware import guessed_volumes
+from planner.engine.core.workload.vms import Disk, disks_by_volume
 from planner.engine.schema import Vm, Volume
 
 UNPLACED = "No volume set"

@@ -11,7 +11,7 @@ from planner.engine.analysis.connections.direct_cables import direct_partners, s
 from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.analysis.connections.switch_links import switch_links
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.link_speeds import link_gbps
+from planner.engine.core.hardware.link_speeds import link_gbps
 from planner.engine.core.paths import part_at
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Hba, Nic, Node, StorageArray, Switch

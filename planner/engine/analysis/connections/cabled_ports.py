@@ -7,8 +7,8 @@ from planner.engine.analysis.connections.racks import Device
 from planner.engine.analysis.connections.storage_paths import fabric_of, network_of
 from planner.engine.analysis.connections.switch_links import switch_links, uplinks
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.host_ports import is_direct, physical_port, ports
-from planner.engine.core.hosted_arrays import is_hosted
+from planner.engine.core.hardware.host_ports import is_direct, physical_port, ports
+from planner.engine.core.hardware.hosted_arrays import is_hosted
 from planner.engine.core.paths import Position, path
 from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch

@@ -9,8 +9,8 @@ from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.analysis.connections.racks import Device
 from planner.engine.analysis.disjoint_sets import DisjointSets
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import choices
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import choices
 from planner.engine.schema import Cable, CableColour, Node, StorageArray, Switch
 
 CLIENT_NETWORK = "Client network"  # the other end of an uplink

@@ -16,7 +16,7 @@ from planner.engine.analysis.connections.storage_paths import (
     paths,
     storage_hbas,
 )
-from planner.engine.core.host_ports import is_direct
+from planner.engine.core.hardware.host_ports import is_direct
 from planner.engine.core.plan import Plan
 from planner.engine.schema import ArrayPort, Hba, Node, StorageArray, Switch, Vm
 

@@ -2,10 +2,10 @@
 
 from typing import Literal, NamedTuple
 
-from planner.engine.core.baseline import is_in_place
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.kept_hosts import kept_node_names
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import is_in_place
+from planner.engine.core.running.kept_hosts import kept_node_names
 
 
 class ManagementPort(NamedTuple):

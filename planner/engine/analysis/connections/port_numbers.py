@@ -7,12 +7,12 @@ from typing import NamedTuple
 
 from planner.engine.analysis.connections.cabled_ports import CabledPort, cabled_ports
 from planner.engine.analysis.connections.switch_links import SwitchLink, switch_links
-from planner.engine.core.baseline import existing_device, renamed_baseline
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.paths import part_at, replace_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import existing_device, renamed_baseline
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.schema import Node, Switch
 
 PORT_NUMBER = re.compile(r"(?P<prefix>.*?)(?P<number>\d{1,9})")

@@ -13,12 +13,12 @@ from planner.engine.analysis.connections.route_cables import joins_rooms
 from planner.engine.analysis.connections.storage_paths import network_of
 from planner.engine.analysis.connections.switch_links import SwitchLink
 from planner.engine.analysis.connections.switch_networks import link_networks, network_nics
-from planner.engine.core.host_ports import ports
-from planner.engine.core.link_speeds import limit_to_switch, link_gbps
-from planner.engine.core.ownership import with_ownership
+from planner.engine.core.hardware.host_ports import ports
+from planner.engine.core.hardware.link_speeds import limit_to_switch, link_gbps
+from planner.engine.core.hardware.rooms import room_routes
 from planner.engine.core.paths import part_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import room_routes
+from planner.engine.core.running.ownership import with_ownership
 from planner.engine.schema import Hba, Nic, Node, StorageArray
 
 BMC_GBPS = 1

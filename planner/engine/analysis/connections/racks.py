@@ -4,11 +4,11 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
-from planner.engine.core.known_hardware.nodes import server_of
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.hardware.known_hardware.nodes import server_of
 from planner.engine.core.paths import Position
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.schema import Node, StorageArray, Switch
 
 Device = Node | Switch | StorageArray

@@ -3,8 +3,8 @@
 from itertools import cycle
 
 from planner.engine.analysis.connections.switch_links import SwitchLink, switch_links
+from planner.engine.core.hardware.rooms import are_same_sites, room_routes, rooms_of
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import are_same_sites, room_routes, rooms_of
 
 
 def cables_by_route(plan: Plan) -> dict[str, list[SwitchLink]]:

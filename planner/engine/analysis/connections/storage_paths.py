@@ -16,10 +16,10 @@ from planner.engine.analysis.connections.array_cables import (
     plug_in,
 )
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.host_ports import is_direct, physical_port
-from planner.engine.core.hosted_arrays import is_hosted, mirror_networks
+from planner.engine.core.hardware.host_ports import is_direct, physical_port
+from planner.engine.core.hardware.hosted_arrays import is_hosted, mirror_networks
+from planner.engine.core.hardware.standby import dormant_ports
 from planner.engine.core.plan import Connection, Plan
-from planner.engine.core.standby import dormant_ports
 from planner.engine.schema import ArrayPort, Hba, Network, Nic, Node, StorageArray
 
 # The HBA types that connect to each storage type. FCoE counts as Fibre Channel (STO-FC-20).

@@ -1,9 +1,9 @@
 """The speed at which the nodes reach their storage."""
 
 from planner.engine.analysis.connections.storage_paths import storage_hbas
-from planner.engine.core.guessed_hardware import has_guessed_speeds
-from planner.engine.core.link_speeds import link_gbps
+from planner.engine.core.hardware.link_speeds import link_gbps
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import has_guessed_speeds
 from planner.engine.schema import Hba, Nic
 
 SLOW_GBPS = 1

@@ -9,9 +9,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from planner.engine.analysis.connections.storage_paths import network_of
 from planner.engine.analysis.connections.switch_links import SwitchLink, switch_links, uplinks
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.host_ports import vm_switches
+from planner.engine.core.hardware.host_ports import vm_switches
+from planner.engine.core.hardware.traffic_classes import ROCE
 from planner.engine.core.plan import Plan
-from planner.engine.core.traffic_classes import ROCE
 from planner.engine.schema import Network, Nic, VirtualSwitch
 
 Names = frozenset[str]  # of switches, as they are spelled in the plan

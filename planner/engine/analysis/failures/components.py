@@ -11,12 +11,12 @@ from urllib.parse import unquote
 from planner.engine.analysis.capacity.storage_pool import pool_drives
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.faults import InputError
-from planner.engine.core.formatting import and_list
-from planner.engine.core.host_ports import ports
-from planner.engine.core.hosted_arrays import is_hosted, physical_arrays
-from planner.engine.core.name_ranges import name_ranges
+from planner.engine.core.hardware.host_ports import ports
+from planner.engine.core.hardware.hosted_arrays import is_hosted, physical_arrays
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.name_ranges import name_ranges
 from planner.engine.schema import Node, StorageArray, Switch
 
 Device = Node | Switch | StorageArray

@@ -6,10 +6,14 @@ that way, or an unplugged cable would become a design flaw. Other faults are ass
 
 from planner.engine.analysis.failures.components import Component, components_of
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.health import current_faults, fault_heading, faults_preventing_drain
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
-from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.running.health import (
+    current_faults,
+    fault_heading,
+    faults_preventing_drain,
+)
+from planner.engine.core.running.unread_nodes import unread_nodes
 from planner.engine.schema import Observation
 
 NODE_LOST = ("node_down", "storage_disconnected")

@@ -24,10 +24,10 @@ from planner.engine.analysis.failures.vm_outcomes import vms_without_storage
 from planner.engine.analysis.failures.vm_requirements import distinct_requirements, intact_cluster
 from planner.engine.analysis.placement import place_all
 from planner.engine.analysis.placement.model import instance_names, vm_instances
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import manually_started_vms
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.workload.vms import manually_started_vms
 
 PATH_WORDS = {"array": "paths to", "uplink": "ports for", "network": "ports on"}
 

@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from planner.engine.analysis.connections.storage_paths import network_of, stack_of
 from planner.engine.analysis.failures.components import Component, chassis_of, rack_of
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.guessed_hardware import has_guessed_controllers, has_guessed_feeds
-from planner.engine.core.host_ports import is_direct, physical_port, ports
-from planner.engine.core.hosted_arrays import host_of, hosted_arrays, physical_arrays
+from planner.engine.core.hardware.host_ports import is_direct, physical_port, ports
+from planner.engine.core.hardware.hosted_arrays import host_of, hosted_arrays, physical_arrays
+from planner.engine.core.hardware.rooms import witness_location
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import witness_location
+from planner.engine.core.running.guessed_hardware import has_guessed_controllers, has_guessed_feeds
 from planner.engine.schema import ArrayPort, Hba, Node, StorageArray, Switch
 
 Socket = tuple[str, str]  # a physical port within a node, from ``physical_port``

@@ -18,9 +18,9 @@ from planner.engine.analysis.placement import place_all
 from planner.engine.analysis.placement.model import instance_names, node_rooms
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_devices import is_tied
-from planner.engine.core.host_ports import card_text, ports
+from planner.engine.core.hardware.host_ports import card_text, ports
 from planner.engine.core.plan import Plan
+from planner.engine.core.workload.host_devices import is_tied
 
 OF_NODES = ("node", "nic", "hba", "card", "drive")
 

@@ -31,8 +31,8 @@ from planner.engine.analysis.placement.live_migration import can_live_migrate, m
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.standby import standby_ports
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import standby_ports
 from planner.engine.schema import StorageArray
 
 

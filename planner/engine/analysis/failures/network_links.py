@@ -26,9 +26,9 @@ from planner.engine.analysis.disjoint_sets import DisjointSets
 from planner.engine.analysis.failures.failed_components import FailedComponents
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import ports
+from planner.engine.core.hardware.host_ports import ports
+from planner.engine.core.hardware.rooms import witness_location
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import witness_location
 
 Medium = str  # a casefolded network name, or a fabric name from ``fabric_of``
 

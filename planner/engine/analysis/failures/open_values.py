@@ -14,12 +14,12 @@ from planner.engine.analysis.failures.phrases import is_cut_short, names_in_plan
 from planner.engine.analysis.failures.replicas import may_fail_over
 from planner.engine.analysis.plan_field import PlanField
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import has_guessed_feeds
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.unread_nodes import nodes_with_unknown_drives
+from planner.engine.core.running.guessed_hardware import has_guessed_feeds
+from planner.engine.core.running.unread_nodes import nodes_with_unknown_drives
+from planner.engine.core.text.formatting import and_list
 from planner.engine.schema import Volume
 
 DEVICE_LISTS = {"nodes": ("nodes",), "switches": ("switches",), "arrays": ("storage", "arrays")}

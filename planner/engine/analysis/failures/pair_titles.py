@@ -2,7 +2,7 @@
 
 from planner.engine.analysis.connections.storage_paths import stack_members
 from planner.engine.analysis.failures.components import Component, components_of, says_kind
-from planner.engine.core.host_ports import ports
+from planner.engine.core.hardware.host_ports import ports
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Node
 

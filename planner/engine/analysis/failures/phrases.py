@@ -8,8 +8,8 @@ from planner.engine.analysis.failures.failed_components import WITNESS, Device
 from planner.engine.analysis.failures.impact import Impact
 from planner.engine.analysis.failures.wiring import node_wiring
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.name_ranges import list_items, natural_sorted
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_ranges import list_items, natural_sorted
 
 PATH_KINDS = ("nic", "hba", "card", "switch", "fabric", "controller", "link")
 NAMED = 4  # maximum names listed in a sentence; the rest are counted

@@ -17,7 +17,7 @@ from planner.engine.analysis.resiliency import FOR_TWO_SERVERS, RACK_LEVEL, TOLE
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.engine.core.unread_nodes import nodes_with_unknown_drives
+from planner.engine.core.running.unread_nodes import nodes_with_unknown_drives
 from planner.engine.schema import Volume
 
 

@@ -35,14 +35,14 @@ from planner.engine.analysis.failures.room_conditions import (
 from planner.engine.analysis.fault_domains import fault_domains, pool_domains
 from planner.engine.analysis.quorum.sites import site_topology
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import and_list
-from planner.engine.core.guessed_hardware import guessed_hardware
-from planner.engine.core.health import fault_heading, faults_preventing_drain
-from planner.engine.core.hosted_arrays import host_of, is_hosted
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.hardware.hosted_arrays import host_of, is_hosted
+from planner.engine.core.hardware.rooms import internet_site, site_noun
+from planner.engine.core.hardware.standby import standby_ports
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import internet_site, site_noun
-from planner.engine.core.standby import standby_ports
+from planner.engine.core.running.guessed_hardware import guessed_hardware
+from planner.engine.core.running.health import fault_heading, faults_preventing_drain
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.schema import StorageArray
 
 Owner = Literal["network", "storage", "facilities", "client"]

@@ -20,8 +20,8 @@ from planner.engine.analysis.failures.wiring import (
     wiring_kinds,
 )
 from planner.engine.core.caching import once_per_plan
+from planner.engine.core.hardware.standby import active_ports, standby_ports
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import active_ports, standby_ports
 from planner.engine.schema import Node, StorageArray
 
 Segment = tuple[Hashable, ...]  # a network's name, and a key for a connected group of its switches

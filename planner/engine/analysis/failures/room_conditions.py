@@ -3,16 +3,16 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.failures.replicas import serving_arrays
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import and_list, gbps, ms
-from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import (
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.rooms import (
     internet_site,
     mirror_array,
     primary_arrays,
     room_routes,
     site_noun,
 )
+from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, gbps, ms
 from planner.engine.schema import SiteLink
 
 

@@ -13,8 +13,8 @@ from planner.engine.analysis.failures.components import says_kind
 from planner.engine.analysis.failures.identical_components import ComponentGroup
 from planner.engine.analysis.failures.pair_titles import pair_in_node, shared_pair
 from planner.engine.analysis.failures.phrases import has_range, names_text
-from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_ranges import natural_sorted
 
 PLACES = ("feed", "chassis", "rack", "site")  # component types whose failure takes nodes down
 PLURALS = {"feed": "power feeds", "chassis": "chassis", "rack": "racks", "site": "sites"}

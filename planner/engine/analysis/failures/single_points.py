@@ -42,7 +42,7 @@ from planner.engine.analysis.failures.wiring import (
 from planner.engine.analysis.placement.live_migration import has_protected_networks
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import card_text, physical_port, ports
+from planner.engine.core.hardware.host_ports import card_text, physical_port, ports
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Node, StorageArray
 

@@ -16,8 +16,8 @@ from planner.engine.analysis.fault_domains import (
     why_not_racks,
 )
 from planner.engine.analysis.resiliency import FOR_TWO_SERVERS, RACK_LEVEL, RESILIENCY_WORDS
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.hosted_arrays import hosted_arrays
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.schema import StorageArray, Volume
 
 

@@ -15,7 +15,7 @@ from planner.engine.analysis.failures.vm_requirements import (
 from planner.engine.analysis.placement import Placement, place_after_failure, place_all
 from planner.engine.analysis.placement.model import instance_names, vm_instances
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.hosted_arrays import storage_vms
+from planner.engine.core.hardware.hosted_arrays import storage_vms
 from planner.engine.core.plan import Plan
 
 

@@ -18,11 +18,11 @@ from planner.engine.analysis.placement.live_migration import (
 )
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_devices import is_tied
-from planner.engine.core.host_ports import vm_switches
-from planner.engine.core.hosted_arrays import storage_vms
+from planner.engine.core.hardware.host_ports import vm_switches
+from planner.engine.core.hardware.hosted_arrays import storage_vms
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import stored_vms
+from planner.engine.core.workload.host_devices import is_tied
+from planner.engine.core.workload.vms import stored_vms
 from planner.engine.schema import Vm, Volume
 
 STORAGE_ONLY = ({"iscsi"}, {"smb"})

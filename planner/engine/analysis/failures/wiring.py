@@ -19,11 +19,11 @@ from planner.engine.analysis.connections.storage_paths import (
 from planner.engine.analysis.failures.failed_components import Socket
 from planner.engine.analysis.failures.replicas import uses_only_partner
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.host_ports import is_direct, physical_port, ports
-from planner.engine.core.hosted_arrays import host_of, hosted_arrays, mirror_networks
+from planner.engine.core.hardware.host_ports import is_direct, physical_port, ports
+from planner.engine.core.hardware.hosted_arrays import host_of, hosted_arrays, mirror_networks
+from planner.engine.core.hardware.standby import dormant_ports, standby_ports, twin_ports
 from planner.engine.core.plan import Connection, Plan
-from planner.engine.core.standby import dormant_ports, standby_ports, twin_ports
-from planner.engine.core.vms import dedicated_nics
+from planner.engine.core.workload.vms import dedicated_nics
 from planner.engine.schema import ArrayPort, Hba, Network, Nic, Node, StorageArray
 
 

@@ -4,7 +4,7 @@ from collections import Counter
 from dataclasses import replace
 
 from planner.engine.analysis.network_layout.cables import switches_of
-from planner.engine.core.array_types import OVER_NETWORKS
+from planner.engine.core.hardware.array_types import OVER_NETWORKS
 from planner.engine.core.plan import Plan
 from planner.engine.schema import ClusterAddress, Network, StorageArray
 

@@ -13,7 +13,7 @@ from functools import lru_cache
 from itertools import product
 
 from planner.engine.analysis.network_layout.nics import NicSlot, differ_in, have_same
-from planner.engine.core.team_members import SAME_IN_SET
+from planner.engine.core.hardware.team_members import SAME_IN_SET
 
 # Costs
 REFUSED = 1000.0

@@ -8,7 +8,7 @@ from typing import Literal
 from planner.engine.analysis.network_layout.existing_networks import Uplink
 from planner.engine.analysis.network_layout.free_ranges import FreeRanges, overlaps
 from planner.engine.analysis.network_layout.network_sets import WantedNetwork
-from planner.engine.core.host_ports import guest_networks, host_networks, uses_weights
+from planner.engine.core.hardware.host_ports import guest_networks, host_networks, uses_weights
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Network
 

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
+from planner.engine.core.hardware.team_members import comparable_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.team_members import comparable_value
 from planner.engine.schema import Nic, Node
 
 

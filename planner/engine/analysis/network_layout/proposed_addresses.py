@@ -29,9 +29,9 @@ from planner.engine.analysis.network_layout.free_ranges import (
 )
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import common
+from planner.engine.core.hardware.standby import dormant_ports, with_expected_standby
 from planner.engine.core.paths import Names, Position, map_parts, part_at, replace_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import dormant_ports, with_expected_standby
 from planner.engine.schema import Hba, Interface
 
 # The patterns of the endpoints, which each have a ``network`` and an ``address``

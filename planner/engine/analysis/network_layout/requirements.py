@@ -10,8 +10,8 @@ from planner.engine.analysis.network_layout.network_sets import (
     min_nics_for_converged,
 )
 from planner.engine.analysis.network_layout.nics import differ_in, slots
+from planner.engine.core.hardware.team_members import SAME_IN_SET
 from planner.engine.core.plan import VERSIONS, Plan, at_least
-from planner.engine.core.team_members import SAME_IN_SET
 
 MIN_NICS = 2
 

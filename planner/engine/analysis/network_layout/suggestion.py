@@ -33,9 +33,9 @@ from planner.engine.analysis.network_layout.requirements import (
     layout_obstacle,
     layout_requirements,
 )
+from planner.engine.core.editing.renaming import canonical
 from planner.engine.core.paths import Position, part_at
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.renaming import canonical
 from planner.engine.schema import Node
 
 MIN_S2D_GBPS = 10  # S2D-04

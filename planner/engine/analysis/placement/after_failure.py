@@ -34,7 +34,7 @@ from planner.engine.analysis.placement.placement import (
 )
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import is_average_vm
+from planner.engine.core.workload.vms import is_average_vm
 from planner.engine.schema import Vm
 
 Allowed = Callable[[Vm, str], bool]

@@ -20,10 +20,10 @@ from planner.engine.analysis.placement.live_migration import (
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.placement.placement import place_all
 from planner.engine.analysis.placement.processors import Mismatch, processor_mismatches
-from planner.engine.core.formatting import TIMES, format_rounded
-from planner.engine.core.host_devices import uses_gpu
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import TIMES, format_rounded
+from planner.engine.core.workload.host_devices import uses_gpu
 from planner.engine.schema import Node
 
 

@@ -1,7 +1,7 @@
 """Determines whether live migration is possible, which network it uses and how long it takes."""
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.link_speeds import link_gbps
+from planner.engine.core.hardware.link_speeds import link_gbps
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Network, Nic, Node
 

@@ -12,10 +12,10 @@ from typing import NamedTuple
 
 from planner.engine.analysis.capacity.memory import missing_for_memory, node_memory
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.host_devices import is_tied, nodes_with_gpu, uses_gpu
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import spread_rows
+from planner.engine.core.workload.host_devices import is_tied, nodes_with_gpu, uses_gpu
+from planner.engine.core.workload.vms import spread_rows
 from planner.engine.schema import Growth, Node, Vm
 
 PARTS_OF_A_GIB = 1_000_000

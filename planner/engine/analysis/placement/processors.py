@@ -11,7 +11,7 @@ from typing import Literal
 
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
-from planner.engine.core.known_hardware.processors import (
+from planner.engine.core.hardware.known_hardware.processors import (
     generation_of,
     has_features_of,
     vendor_of,

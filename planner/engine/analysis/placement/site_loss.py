@@ -12,9 +12,9 @@ from planner.engine.analysis.placement.model import Placement, bitmask, missing_
 from planner.engine.analysis.placement.placement import place_all
 from planner.engine.analysis.quorum.sites import SiteNodes, site_topology
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import format_rounded, pluralize
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import format_rounded, pluralize
 from planner.engine.schema.vms import Growth, Vm
 
 

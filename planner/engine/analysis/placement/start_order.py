@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import dependent_vms
+from planner.engine.core.workload.vms import dependent_vms
 
 
 def circular_dependencies(plan: Plan) -> Iterator[list[str]]:

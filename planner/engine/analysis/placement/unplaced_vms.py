@@ -20,9 +20,14 @@ from planner.engine.analysis.placement.model import (
 from planner.engine.analysis.placement.node_capacity import NodeCapacity
 from planner.engine.analysis.placement.packing import pack_vms
 from planner.engine.analysis.placement.worst_failures import worst_node_sets
-from planner.engine.core.host_devices import is_tied, vms_with_gpu
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import clustered_load, total_load, vms_by_owners, vms_with_own_nic
+from planner.engine.core.workload.host_devices import is_tied, vms_with_gpu
+from planner.engine.core.workload.vms import (
+    clustered_load,
+    total_load,
+    vms_by_owners,
+    vms_with_own_nic,
+)
 
 MAX_SETS = 20
 MAX_SEARCHED = 200  # maximum kinds times nodes that a search can usually cover

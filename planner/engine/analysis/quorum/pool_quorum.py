@@ -9,7 +9,7 @@ from collections.abc import Container
 from planner.engine.analysis.capacity.storage_pool import pool_drives
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan
-from planner.engine.core.unread_nodes import nodes_with_unknown_drives
+from planner.engine.core.running.unread_nodes import nodes_with_unknown_drives
 
 
 @once_per_plan

@@ -7,8 +7,8 @@ from planner.engine.analysis.disjoint_sets import DisjointSets
 from planner.engine.analysis.quorum.dynamic_quorum import Partition
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.rooms import internet_site
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import internet_site
 
 
 @dataclass(frozen=True, slots=True)

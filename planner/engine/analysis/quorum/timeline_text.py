@@ -4,8 +4,8 @@ from collections.abc import Collection, Iterator
 
 from planner.engine.analysis.quorum.dynamic_quorum import Partition, Votes
 from planner.engine.analysis.quorum.timeline import Event, QuorumComponent, Timeline, TimelineStep
-from planner.engine.core.formatting import and_list, pluralize
-from planner.engine.core.name_ranges import name_ranges
+from planner.engine.core.text.formatting import and_list, pluralize
+from planner.engine.core.text.name_ranges import name_ranges
 
 MAX_LISTED_NODES = 3  # nodes that are listed by name; more become ranges
 MAX_NAMES = 4  # with more names and ranges, only the count is shown

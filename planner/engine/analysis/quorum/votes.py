@@ -13,8 +13,8 @@ from planner.engine.analysis.quorum.dynamic_quorum import (
     initial_votes,
 )
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import pluralize
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from planner.engine.analysis.failures import FailureResult
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.engine.schema import Requirement
 
 

@@ -17,9 +17,9 @@ from planner.engine.analysis.requirements.resilience import (
     check_redundancy,
     check_site_failure,
 )
-from planner.engine.core.formatting import join_names
-from planner.engine.core.guessed_hardware import guessed_hardware
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import guessed_hardware
+from planner.engine.core.text.formatting import join_names
 from planner.engine.schema import Requirement
 
 

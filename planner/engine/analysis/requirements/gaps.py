@@ -6,13 +6,13 @@ from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.analysis.failures.components import powered_components
 from planner.engine.analysis.placement import place_all
 from planner.engine.analysis.plan_field import PlanField
-from planner.engine.core.formatting import join_names
-from planner.engine.core.host_ports import ports
-from planner.engine.core.labels import label, lower_first
+from planner.engine.core.hardware.host_ports import ports
 from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
-from planner.engine.core.subject_labels import field_at, subject_label
-from planner.engine.core.vms import virtual_nics
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import label, lower_first
+from planner.engine.core.text.subject_labels import field_at, subject_label
+from planner.engine.core.workload.vms import virtual_nics
 from planner.engine.schema import Node, StorageArray, Switch
 
 

@@ -6,9 +6,9 @@ from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.requirements.answers import Answer
 from planner.engine.analysis.requirements.gaps import describe_gaps, space_gaps
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import growth_text, pluralize, whole_gib
-from planner.engine.core.labels import lower_first
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import growth_text, pluralize, whole_gib
+from planner.engine.core.text.labels import lower_first
 
 
 @once_per_plan

@@ -8,9 +8,9 @@ from planner.engine.analysis.replica_gaps import replica_gaps
 from planner.engine.analysis.requirements.answers import Answer
 from planner.engine.analysis.requirements.gaps import describe_gaps
 from planner.engine.analysis.requirements.resilience import check_failures, single_failures
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import pluralize
 
 
 def check_recovery(plan: Plan) -> Answer:

@@ -14,9 +14,9 @@ from planner.engine.analysis.replica_gaps import takeover_gaps
 from planner.engine.analysis.requirements.answers import Answer
 from planner.engine.analysis.requirements.gaps import describe_gaps, device_path, wiring_gaps
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.guessed_hardware import assumes_client_feeds
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import total_load
+from planner.engine.core.running.guessed_hardware import assumes_client_feeds
+from planner.engine.core.workload.vms import total_load
 
 COMPONENTS = tuple(kind for kind in KINDS if kind not in ("rack", "site"))
 

@@ -5,8 +5,8 @@ from collections.abc import Iterator, Sequence
 from planner.engine.change_plan.guesses.model import OpenGuess
 from planner.engine.change_plan.guesses.statements import growth_licenses
 from planner.engine.change_plan.guesses.table import FACT_BY_KEY
-from planner.engine.core.formatting import number, percent
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import number, percent
 
 
 def with_headroom(

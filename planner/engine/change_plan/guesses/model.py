@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
 from planner.engine.change_plan.guesses.situation import Situation, WorkKind
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import Names, parts_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import UNSET

@@ -4,10 +4,10 @@ from collections import Counter
 
 from planner.engine.analysis.connections.port_speeds import switch_speed
 from planner.engine.change_plan.guesses.situation import Situation
-from planner.engine.core.formatting import and_list, gbps, join_names, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import guessed_topics, has_guessed_layout
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import guessed_topics, has_guessed_layout
+from planner.engine.core.text.formatting import and_list, gbps, join_names, pluralize
 from planner.engine.schema import Nic, Node
 
 

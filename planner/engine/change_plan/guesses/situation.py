@@ -10,9 +10,9 @@ from planner.engine.change_plan.model import Task
 from planner.engine.change_plan.planning import change_plan
 from planner.engine.change_plan.starting_point import as_change
 from planner.engine.change_plan.work import Kind, VisitNode
-from planner.engine.core.baseline import devices, renamed_baseline
-from planner.engine.core.ownership import with_ownership
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import devices, renamed_baseline
+from planner.engine.core.running.ownership import with_ownership
 from planner.engine.offers.licenses import license_pieces
 
 # Any result for a running cluster counts as "advice", since another answer could call for more

@@ -14,8 +14,15 @@ from planner.engine.change_plan.shared_space import space_assumptions
 from planner.engine.change_plan.starting_point import starting_point
 from planner.engine.change_plan.vm_files import unlocated_vms
 from planner.engine.change_plan.work import BuildCluster, CableArray
-from planner.engine.core.assumptions import has_assumed_growth
-from planner.engine.core.formatting import (
+from planner.engine.core.editing.assumptions import has_assumed_growth
+from planner.engine.core.hardware.rooms import site_noun
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import (
+    guessed_topics,
+    guessed_volumes,
+    has_guessed_controllers,
+)
+from planner.engine.core.text.formatting import (
     and_list,
     choice,
     gib,
@@ -27,15 +34,8 @@ from planner.engine.core.formatting import (
     value_text,
     whole_gib,
 )
-from planner.engine.core.guessed_hardware import (
-    guessed_topics,
-    guessed_volumes,
-    has_guessed_controllers,
-)
-from planner.engine.core.labels import version_name
-from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
-from planner.engine.core.vms import disks_by_volume, total_load
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.vms import disks_by_volume, total_load
 from planner.engine.rules.fixes.edits import faulty_subjects
 from planner.engine.schema import StorageArray
 from planner.engine.sizing.pool import NESTED

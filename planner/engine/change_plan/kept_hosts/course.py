@@ -13,10 +13,10 @@ from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.moves import stop_cause
 from planner.engine.change_plan.work import BuildCluster
-from planner.engine.core.formatting import join_names
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.text.formatting import join_names
 from planner.engine.schema import Witness
 from planner.engine.vm_moves.choices import choices_of, rollback_days
 

@@ -6,9 +6,9 @@ from dataclasses import replace
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.change_plan.kept_hosts import sides
 from planner.engine.change_plan.task import Task
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.diagrams.cluster.drawing import Drawing
 from planner.engine.diagrams.cluster.model import Server, Vm
 from planner.engine.diagrams.cluster.old_hosts import host_server, placement_key

@@ -8,7 +8,7 @@ from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.engine.change_plan.model import Confirmation
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
 from planner.engine.change_plan.new_cluster.wording import STOP_REASONS
-from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.schema import OldHost
 from planner.engine.vm_moves.appliances import possible_appliances
 from planner.engine.vm_moves.choices import source_platform

@@ -6,8 +6,8 @@ from typing import NamedTuple
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.change_plan.new_cluster.host_moves import host_moves
 from planner.engine.change_plan.new_cluster.old_hosts import hosts_of
-from planner.engine.core.host_devices import has_assigned_device, is_tied
 from planner.engine.core.plan import Plan
+from planner.engine.core.workload.host_devices import has_assigned_device, is_tied
 from planner.engine.schema import Vm
 
 MAX_NAMES = 4

@@ -12,8 +12,8 @@ from planner.engine.analysis.capacity.owned_licenses import planned_shortfalls, 
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.change_plan.planning import change_plan
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
 
 
 def interim_cores(plan: Plan) -> int:

@@ -8,13 +8,13 @@ from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.change_plan.kept_hosts.immovable_vms import MAX_NAMES, REMEDIES, immovable_vms
 from planner.engine.change_plan.kept_hosts.storage_obstacles import storage_obstacles
 from planner.engine.change_plan.new_cluster.old_hosts import hosts_of
-from planner.engine.core.computer_names import computer_name
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.known_hardware.processors import vendor_of
+from planner.engine.core.hardware.known_hardware.processors import vendor_of
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vm_origins import migrated_rows
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.computer_names import computer_name
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.vm_origins import migrated_rows
 from planner.engine.vm_moves.choices import choices_of
 
 Subject = Literal["project", "nodes", "storage", "workload"]

@@ -9,8 +9,8 @@ from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.change_plan.kept_hosts.sides import Side, SideName
 from planner.engine.change_plan.task import Task, first_day_of, last_day_of, task_numbers
 from planner.engine.change_plan.timetable import date_range
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.name_ranges import natural_sorted
 
 PLACES: dict[SideName, str] = {"existing": "the existing hosts", "cluster": "the new cluster"}
 

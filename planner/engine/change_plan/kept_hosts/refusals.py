@@ -19,12 +19,17 @@ from planner.engine.change_plan.kept_hosts.search import DeadEnd, Order, find_or
 from planner.engine.change_plan.kept_hosts.site import Site, host_room
 from planner.engine.change_plan.new_cluster.host_moves import host_moves
 from planner.engine.core.caching import copy_cached
-from planner.engine.core.formatting import and_list, gib, join_names, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts, kept_node_names, other_nodes
-from planner.engine.core.ownership import added_memory_gib, existing_server
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import migrated_rows
+from planner.engine.core.running.kept_hosts import (
+    existing_hosts,
+    kept_hosts,
+    kept_node_names,
+    other_nodes,
+)
+from planner.engine.core.running.ownership import added_memory_gib, existing_server
+from planner.engine.core.text.formatting import and_list, gib, join_names, pluralize
+from planner.engine.core.workload.vm_origins import migrated_rows
 from planner.engine.schema import Node
 from planner.engine.sizing.node_size import MEMORY_GIB
 

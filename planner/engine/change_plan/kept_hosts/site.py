@@ -12,9 +12,9 @@ from planner.engine.change_plan.new_cluster.old_hosts import hosts_of, processor
 from planner.engine.change_plan.new_cluster.wave_names import numbered_names
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
 from planner.engine.change_plan.vm_versions import SOURCE_VERSIONS
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import migrated_rows
+from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts
+from planner.engine.core.workload.vm_origins import migrated_rows
 from planner.engine.schema import Growth, Node, OldHost
 from planner.engine.vm_moves.appliances import retired_appliances, unlisted_appliances
 from planner.engine.vm_moves.choices import source_platform

@@ -10,11 +10,11 @@ from planner.engine.change_plan.kept_hosts.storage_obstacles import needed_space
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
 from planner.engine.change_plan.model import ChangePlan, Confirmation
 from planner.engine.change_plan.vm_versions import vms_needing_sse42
-from planner.engine.core.formatting import and_list, join_names, storage_size, version
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.ownership import added_capacity_gib
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.running.ownership import added_capacity_gib
+from planner.engine.core.text.formatting import and_list, join_names, storage_size, version
 from planner.engine.vm_moves.choices import choices_of, source_platform
 
 

@@ -5,8 +5,8 @@ from collections.abc import Collection
 from planner.engine.change_plan.kept_hosts.turns import planned_turns
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.core.kept_hosts import other_nodes
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import other_nodes
 from planner.engine.schema import StartedTurn
 
 

@@ -11,7 +11,7 @@ from planner.engine.change_plan.kept_hosts.site import NO_HOST, Site
 from planner.engine.change_plan.kept_hosts.work import HostMove
 from planner.engine.change_plan.new_cluster.moves import VmMove
 from planner.engine.change_plan.new_cluster.old_hosts import cause_via
-from planner.engine.core.kept_hosts import other_nodes
+from planner.engine.core.running.kept_hosts import other_nodes
 
 
 class Emptying(NamedTuple):

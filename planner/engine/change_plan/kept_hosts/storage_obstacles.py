@@ -12,10 +12,10 @@ from planner.engine.analysis.capacity.array_space import (
 )
 from planner.engine.analysis.spare_lun import unused_lun
 from planner.engine.change_plan.new_cluster.host_moves import host_moves
-from planner.engine.core.formatting import join_names, storage_size
-from planner.engine.core.hosted_arrays import hosted_arrays
-from planner.engine.core.ownership import added_capacity_gib
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.ownership import added_capacity_gib
+from planner.engine.core.text.formatting import join_names, storage_size
 
 SPARE_LUN_GIB = 1
 

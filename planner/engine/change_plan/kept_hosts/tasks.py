@@ -25,7 +25,7 @@ from planner.engine.change_plan.new_cluster.wave_timing import rounded_minutes
 from planner.engine.change_plan.task_list import TaskList
 from planner.engine.change_plan.validation import full_validation
 from planner.engine.change_plan.work import AddTemporaryController, BuildCluster, RetireHosts, Work
-from planner.engine.core.formatting import join_names
+from planner.engine.core.text.formatting import join_names
 from planner.engine.vm_moves.choices import choices_of, source_platform
 from planner.engine.vm_moves.methods import converts_disks
 

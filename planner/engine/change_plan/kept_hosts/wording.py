@@ -15,10 +15,10 @@ from planner.engine.change_plan.kept_hosts.work import (
 )
 from planner.engine.change_plan.model import Task
 from planner.engine.change_plan.wording import Wording, describe
-from planner.engine.core.formatting import and_list, gib, join_names, pluralize
-from planner.engine.core.kept_hosts import keeps_name, kept_hosts
-from planner.engine.core.ownership import added_memory_gib
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import keeps_name, kept_hosts
+from planner.engine.core.running.ownership import added_memory_gib
+from planner.engine.core.text.formatting import and_list, gib, join_names, pluralize
 
 MAX_NAMES = 4
 TEST_RISK = "If a test finds a fault, the VMs on the cluster may stop."

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from planner.engine.change_plan.kept_hosts.sides import Sides
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
 from planner.engine.change_plan.work import AddNode, ChangeSettings, Validate, Work
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.schema import Node, OldHost
 
 

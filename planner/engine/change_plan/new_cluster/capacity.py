@@ -8,9 +8,9 @@ from planner.engine.analysis.capacity.guessed_demands import eased
 from planner.engine.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
 from planner.engine.change_plan.effect import Effect, undecided
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.core.formatting import gib
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib
 
 
 class NewMemory:

@@ -4,13 +4,13 @@ from collections.abc import Iterable
 
 from planner.engine.analysis.connections.switch_networks import network_nics
 from planner.engine.change_plan.new_cluster.methods import cause_for_all
-from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
-from planner.engine.core.link_speeds import link_gbps
-from planner.engine.core.ownership import existing_server
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.link_speeds import link_gbps
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts
+from planner.engine.core.running.ownership import existing_server
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.schema import Vm, VmDisk
 
 # Rules of thumb until a pilot has measured the rate: 0.3 and 0.7 TiB per hour

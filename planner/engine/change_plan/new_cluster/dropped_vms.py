@@ -4,10 +4,10 @@ from dataclasses import replace
 
 from planner.engine.analysis.placement.model import instance_names, vm_instances
 from planner.engine.change_plan.new_cluster.successors import vm_successors
-from planner.engine.core.baseline import existing_device
-from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import is_recorded_as_new
+from planner.engine.core.running.baseline import existing_device
+from planner.engine.core.text.name_ranges import natural_sorted
+from planner.engine.core.workload.vm_origins import is_recorded_as_new
 from planner.engine.schema import Vm
 
 MAX_PAIRS = 5  # More rows than this share one question.

@@ -15,8 +15,8 @@ from planner.engine.change_plan.new_cluster.methods import (
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.wording import STOP_REASONS
 from planner.engine.change_plan.work import RetireCluster
-from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.vm_moves.methods import METHODS
 
 COMPATIBLE = Effect("none", "The processors are compatible, so the VMs move while they run.")

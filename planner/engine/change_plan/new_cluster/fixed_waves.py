@@ -13,12 +13,12 @@ from planner.engine.change_plan.new_cluster.wave_names import MIGRATION_STEP, PI
 from planner.engine.change_plan.new_cluster.waves import migration_waves
 from planner.engine.change_plan.own_order import rearranged
 from planner.engine.change_plan.starting_point import starting_point
-from planner.engine.core.baseline import without_baseline
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.editing.rename_detection import find_renames, follow_path, moved_paths
 from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import find_renames, follow_path, moved_paths
+from planner.engine.core.running.baseline import without_baseline
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.schema import Application, FixedWave, OwnWork
 from planner.engine.vm_moves.choices import choices_of, wave_method
 

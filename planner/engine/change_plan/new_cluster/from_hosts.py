@@ -40,10 +40,10 @@ from planner.engine.change_plan.work import (
     PrepareMigration,
     RetireHosts,
 )
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import has_only_physical
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.workload.vm_origins import has_only_physical
 from planner.engine.vm_moves.appliances import retired_appliances
 from planner.engine.vm_moves.choices import Platform, choices_of, rollback_days, source_platform
 from planner.engine.vm_moves.obstacles import ASK, OBSTACLES

@@ -15,10 +15,10 @@ from planner.engine.change_plan.new_cluster.wave_names import unused_name
 from planner.engine.change_plan.shared_space import SharedSpace, short_for_copies
 from planner.engine.change_plan.vm_files import vm_volumes
 from planner.engine.change_plan.work import VolumeChange
-from planner.engine.core.formatting import and_list, gib
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import guessed_volumes
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import guessed_volumes
+from planner.engine.core.text.formatting import and_list, gib
 from planner.engine.schema import FixedWave
 
 

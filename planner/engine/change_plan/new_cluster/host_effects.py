@@ -25,13 +25,13 @@ from planner.engine.change_plan.vm_versions import (
     knows_all_versions,
     vms_needing_sse42,
 )
-from planner.engine.core.backup import sells_backup
-from planner.engine.core.formatting import and_list, hours, join_names, pluralize, version
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import other_nodes
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import has_only_physical, migrated_count
-from planner.engine.core.vms import MIN_VM_VERSION
+from planner.engine.core.running.kept_hosts import other_nodes
+from planner.engine.core.text.formatting import and_list, hours, join_names, pluralize, version
+from planner.engine.core.workload.backup import sells_backup
+from planner.engine.core.workload.vm_origins import has_only_physical, migrated_count
+from planner.engine.core.workload.vms import MIN_VM_VERSION
 from planner.engine.schema import OldHost
 from planner.engine.vm_moves.appliances import retired_appliances
 from planner.engine.vm_moves.choices import chosen_method, source_platform

@@ -15,10 +15,10 @@ from planner.engine.change_plan.new_cluster.wave_members import WaveMember
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guest_os import parse_guest_os
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vm_origins import migrated_rows
-from planner.engine.core.vms import is_outdated
+from planner.engine.core.workload.guest_os import parse_guest_os
+from planner.engine.core.workload.vm_origins import migrated_rows
+from planner.engine.core.workload.vms import is_outdated
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.rules.checks.vms.guest_systems import is_unlisted_linux
 from planner.engine.schema import Application, Vm

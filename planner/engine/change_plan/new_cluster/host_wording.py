@@ -19,10 +19,10 @@ from planner.engine.change_plan.work import (
     PrepareMigration,
     RetireHosts,
 )
-from planner.engine.core.formatting import and_list, join_names, pluralize
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import has_only_physical, source_servers
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list, join_names, pluralize
+from planner.engine.core.workload.vm_origins import has_only_physical, source_servers
 from planner.engine.vm_moves.choices import choices_of, source_platform
 from planner.engine.vm_moves.methods import METHODS, START_SOURCE
 

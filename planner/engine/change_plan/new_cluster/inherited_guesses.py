@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from planner.engine.change_plan.model import Confirmation
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import renamed_baseline
-from planner.engine.core.formatting import and_list
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import Names, find_value, parts_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import renamed_baseline
+from planner.engine.core.text.formatting import and_list
 
 SUBJECTS = {
     "networks/*/vlan": "VLANs",

@@ -14,11 +14,11 @@ from planner.engine.change_plan.new_cluster.old_hosts import (
 )
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
 from planner.engine.change_plan.vm_versions import can_import
-from planner.engine.core.host_devices import has_local_disk
-from planner.engine.core.known_hardware.processors import generation_of, vendor_of
+from planner.engine.core.hardware.known_hardware.processors import generation_of, vendor_of
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import has_shared_disk
+from planner.engine.core.workload.host_devices import has_local_disk
+from planner.engine.core.workload.vms import has_shared_disk
 from planner.engine.schema import Node, OldHost, Vm
 
 

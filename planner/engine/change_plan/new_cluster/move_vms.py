@@ -13,7 +13,7 @@ from planner.engine.change_plan.new_cluster.wave_timing import (
     work_minutes,
 )
 from planner.engine.change_plan.work import VolumeChange, Work
-from planner.engine.core.formatting import and_list, join_names
+from planner.engine.core.text.formatting import and_list, join_names
 from planner.engine.schema.migration import Method
 from planner.engine.vm_moves.methods import METHODS
 

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from planner.engine.analysis.placement.model import instance_names
 from planner.engine.change_plan.new_cluster.successors import vm_successors
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
 
 
 def with_vms_kept(before: Plan, after: Plan, moved: Collection[str]) -> Plan:

@@ -15,10 +15,10 @@ from planner.engine.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.engine.change_plan.new_cluster.wave_members import WaveMember
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
 from planner.engine.change_plan.vm_files import unlocated_vms, vm_volumes
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.guest_os import parse_guest_os
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_ranges import natural_sorted
+from planner.engine.core.workload.guest_os import parse_guest_os
 from planner.engine.schema import Vm, Volume
 from planner.engine.schema.migration import Criticality
 

@@ -8,10 +8,10 @@ from planner.engine.analysis.placement.processors import is_known_to_accept
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
 from planner.engine.change_plan.vm_versions import SOURCE_VERSIONS, vms_needing_sse42
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
-from planner.engine.core.known_hardware.processors import generation_of, vendor_of
+from planner.engine.core.hardware.known_hardware.processors import generation_of, vendor_of
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import has_only_physical, migrated_rows
+from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts
+from planner.engine.core.workload.vm_origins import has_only_physical, migrated_rows
 from planner.engine.schema import OldHost, Processor, Vm
 from planner.engine.vm_moves.choices import chosen_method, source_platform
 

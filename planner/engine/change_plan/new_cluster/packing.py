@@ -26,7 +26,7 @@ from planner.engine.change_plan.new_cluster.wave_timing import (
 from planner.engine.change_plan.timetable import USABLE_SHARE
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import GB_PER_GIB
+from planner.engine.core.text.quantities import GB_PER_GIB
 
 USUAL_WINDOW_HOURS = 8
 WORKING_DAYS = 5

@@ -4,9 +4,9 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 
 from planner.engine.analysis.placement.model import instance_names
-from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import has_shared_disk
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.vms import has_shared_disk
 from planner.engine.vm_moves.rows import shared_files
 
 

@@ -10,8 +10,8 @@ from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.starting_point import StartingPoint
 from planner.engine.change_plan.work import BuildCluster
 from planner.engine.core.caching import once_per_plan
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import apply_renames
 from planner.engine.schema import Switch, Vm, Volume
 
 OWN_LISTS = (("storage", "volumes"), ("virtual_switches",))

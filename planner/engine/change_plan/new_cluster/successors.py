@@ -1,9 +1,9 @@
 """Finds each VM of one plan in another, where its row can have another name or quantity."""
 
 from planner.engine.analysis.placement.model import instance_names, vm_instances
+from planner.engine.core.editing.rename_detection import find_renames
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import find_renames
-from planner.engine.core.vms import vm_by_name
+from planner.engine.core.workload.vms import vm_by_name
 
 
 def vm_successors(old: Plan, new: Plan) -> dict[str, str]:

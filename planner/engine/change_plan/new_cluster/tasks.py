@@ -63,11 +63,11 @@ from planner.engine.change_plan.work import (
     RetireCluster,
     VolumeChange,
 )
-from planner.engine.core.backup import sells_backup
-from planner.engine.core.baseline import without_baseline
 from planner.engine.core.grouping import by_key
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import without_baseline
+from planner.engine.core.workload.backup import sells_backup
 from planner.engine.schema import Volume
 
 UNDISTURBED = Effect("none", "Nothing that the old cluster uses is unplugged or turned off.")

@@ -14,10 +14,10 @@ from planner.engine.change_plan.new_cluster.fixed_waves import (
 )
 from planner.engine.change_plan.new_cluster.shared_disks import separated_vms, separation_message
 from planner.engine.change_plan.new_cluster.wave_names import WAVE, numbered_names
-from planner.engine.core.formatting import join_names
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.schema import FixedWave
 
 RELOAD = "Reload the page, and choose again."

@@ -7,11 +7,11 @@ from planner.engine.analysis.waves import DOMAIN_CONTROLLERS
 from planner.engine.change_plan.new_cluster.host_moves import host_moves
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.packing import window_hours
-from planner.engine.core.appliance_names import BACKUP, VMWARE_OWN
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import hours, join_names, whole_gib
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import hours, join_names, whole_gib
+from planner.engine.core.workload.appliance_names import BACKUP, VMWARE_OWN
 from planner.engine.vm_moves.choices import choices_of, chosen_method
 from planner.engine.vm_moves.method_limits import FROM_BACKUP
 from planner.engine.vm_moves.methods import METHODS, SHORTER_CUTOVER

@@ -3,7 +3,7 @@
 from math import ceil
 from typing import Literal
 
-from planner.engine.core.quantities import GB_PER_GIB
+from planner.engine.core.text.quantities import GB_PER_GIB
 
 StopCause = Literal[
     "version", "domain", "vendor", "generation", "shared", "lun", "device", "handover",

@@ -10,8 +10,8 @@ from planner.engine.change_plan.new_cluster.packing import window_hours, windows
 from planner.engine.change_plan.new_cluster.shared_disks import separated_vms, separation_message
 from planner.engine.change_plan.timetable import USABLE_SHARE
 from planner.engine.change_plan.work import PrepareMigration
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.schema import OwnWork
 from planner.engine.vm_moves.choices import choices_of, chosen_method
 from planner.engine.vm_moves.methods import METHODS, SHORTER_CUTOVER

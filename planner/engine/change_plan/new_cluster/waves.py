@@ -41,8 +41,8 @@ from planner.engine.change_plan.new_cluster.wave_names import (
     unused_name,
 )
 from planner.engine.change_plan.own_order import rearranged
-from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.schema import FixedWave
 from planner.engine.vm_moves.appliances import retired_appliances
 from planner.engine.vm_moves.choices import chosen_method, max_vms_per_wave

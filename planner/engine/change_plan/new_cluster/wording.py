@@ -10,8 +10,8 @@ from planner.engine.change_plan.work import (
     InstallSwitches,
     RetireCluster,
 )
-from planner.engine.core.formatting import and_list, join_names, pluralize, storage_size
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, join_names, pluralize, storage_size
 
 MAX_NAMED_VMS = 2
 PILOT_REASON = "The pilot goes first, and a trial of one business day follows."

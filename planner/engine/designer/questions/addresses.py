@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.analysis.network_layout.proposed_addresses import ENDPOINT_PATTERNS
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import and_list
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import Names, map_parts, parts_at, pattern_of
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.engine.designer.questions.answer_checks import subnet_fault, vlan_fault
 from planner.engine.designer.questions.question import AnswersError

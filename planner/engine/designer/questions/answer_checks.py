@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING
 
 from planner.engine.analysis.connections.subnets import addresses_in_use
 from planner.engine.analysis.network_layout.free_ranges import LAST_VLAN
-from planner.engine.core import derived_values
-from planner.engine.core.assumptions import assumed_fields
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.known_hardware import processors
-from planner.engine.core.labels import version_name
+from planner.engine.core.editing import derived_values
+from planner.engine.core.editing.assumptions import assumed_fields
+from planner.engine.core.hardware.known_hardware import processors
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import GROWTH
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.text.quantities import GROWTH
 from planner.engine.designer.nic_cards import MAX_NICS
 from planner.engine.designer.questions.cards import Card
 from planner.engine.designer.questions.question import AnswersError

@@ -5,10 +5,10 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any, get_args
 
-from planner.engine.core import quantities
-from planner.engine.core.processor_counts import NUMBER_WORDS
-from planner.engine.core.typed_addresses import read_dns_server, read_domain, split_addresses
-from planner.engine.core.vm_origins import Origin
+from planner.engine.core.text import quantities
+from planner.engine.core.text.processor_counts import NUMBER_WORDS
+from planner.engine.core.text.typed_addresses import read_dns_server, read_domain, split_addresses
+from planner.engine.core.workload.vm_origins import Origin
 from planner.engine.designer.questions.answer_values import ValueReader
 from planner.engine.designer.questions.certification import Lookup
 from planner.engine.designer.questions.question import AnswersError

@@ -7,9 +7,9 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from planner.engine.core.amounts import AmbiguousError
 from planner.engine.core.faults import FieldFault
-from planner.engine.core.quantities import Percentage, Quantity, UnreadWordsError
+from planner.engine.core.text.amounts import AmbiguousError
+from planner.engine.core.text.quantities import Percentage, Quantity, UnreadWordsError
 from planner.engine.designer.questions.question import AnswersError
 
 

@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, fields, replace
 from typing import Any, Literal, get_args
 
-from planner.engine.core import quantities
 from planner.engine.core.faults import FieldFault
 from planner.engine.core.plan import VERSIONS, Plan
-from planner.engine.core.software import sold_software
+from planner.engine.core.text import quantities
+from planner.engine.core.workload.software import sold_software
 from planner.engine.designer.nic_cards import NicKind, usual_nics
 from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS, SWITCHES, WIRING
 from planner.engine.designer.port_traffic import Ports, entered_ports

@@ -7,8 +7,10 @@ from dataclasses import replace
 from itertools import count
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from planner.engine.core import quantities
-from planner.engine.core.backup import (
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.plan import Plan
+from planner.engine.core.text import quantities
+from planner.engine.core.workload.backup import (
     BACKUP_FIELDS,
     USUAL_RETENTION,
     backup_vm,
@@ -16,9 +18,7 @@ from planner.engine.core.backup import (
     sells_backup,
     sold_protection,
 )
-from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.vms import vm_by_name
+from planner.engine.core.workload.vms import vm_by_name
 from planner.engine.designer.questions.answer_texts import split_parts
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.stages.vms import vm_row

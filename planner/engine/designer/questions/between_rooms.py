@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import common
+from planner.engine.core.hardware.rooms import mirror_array, primary_arrays, room_routes, rooms_of
 from planner.engine.core.paths import Names, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import mirror_array, primary_arrays, room_routes, rooms_of
 from planner.engine.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.engine.designer.questions.room_limits import NEEDS_TWO_ROOMS
 from planner.engine.designer.second_room import (

@@ -3,8 +3,8 @@
 import re
 from typing import NamedTuple
 
-from planner.engine.core.processor_counts import NUMBER_WORDS, split_count
-from planner.engine.core.quantities import SPEED
+from planner.engine.core.text.processor_counts import NUMBER_WORDS, split_count
+from planner.engine.core.text.quantities import SPEED
 from planner.engine.designer.nic_cards import Rdma
 
 PORT_WORDS = {**NUMBER_WORDS, "dp": 2, "qp": 4}

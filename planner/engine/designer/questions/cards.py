@@ -15,14 +15,14 @@ from dataclasses import replace
 from itertools import product
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from planner.engine.core.assumptions import confirm, is_assumed
-from planner.engine.core.baseline import existing_device
+from planner.engine.core.editing.assumptions import confirm, is_assumed
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_hosts, kept_node_names
-from planner.engine.core.name_series import next_name
-from planner.engine.core.ownership import existing_server
 from planner.engine.core.paths import Names, map_parts, path, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import existing_device
+from planner.engine.core.running.kept_hosts import kept_hosts, kept_node_names
+from planner.engine.core.running.ownership import existing_server
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.engine.designer.nic_cards import Rdma, card_model, nic_kind, usual_nics
 from planner.engine.designer.questions.certification import with_model

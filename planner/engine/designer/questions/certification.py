@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from planner.engine.core.hardware import model_name, split_vendor
-from planner.engine.core.model_changes import is_other_model
+from planner.engine.core.hardware.components import model_name, split_vendor
+from planner.engine.core.hardware.model_changes import is_other_model
 from planner.engine.core.paths import map_parts, parts_at
 from planner.engine.core.plan import Plan
 from planner.engine.designer.questions.question import AnswersError

@@ -7,7 +7,7 @@ as a model name only if nothing in it could change the hardware.
 import re
 from typing import NamedTuple
 
-from planner.engine.core.hardware import split_vendor
+from planner.engine.core.hardware.components import split_vendor
 from planner.engine.designer.questions.answer_texts import COUNT
 
 NAME = "name"

@@ -7,10 +7,10 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from planner.engine.analysis.several_clusters import names_in_use
-from planner.engine.core.assumptions import follow_assumed, is_assumed
-from planner.engine.core.name_series import extend_names, free_names
+from planner.engine.core.editing.assumptions import follow_assumed, is_assumed
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import apply_renames
+from planner.engine.core.text.name_series import extend_names, free_names
 from planner.engine.designer.assumptions import assume_fields, with_entered
 from planner.engine.designer.node_copies import NODE_NAME_FIELD
 from planner.engine.sizing.node_size import FIRST_NODE

@@ -4,10 +4,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.core.computer_names import computer_name
 from planner.engine.core.faults import FieldFault
-from planner.engine.core.formatting import join_names, pluralize
-from planner.engine.core.name_series import free_names
+from planner.engine.core.text.computer_names import computer_name
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.text.name_series import free_names
 from planner.engine.designer.questions.cards import NodeCards
 from planner.engine.designer.questions.old_hosts import completed_by
 from planner.engine.designer.questions.server_texts import ServerEntry

@@ -6,11 +6,11 @@ from math import floor
 from typing import TYPE_CHECKING, Any
 
 from planner.engine.analysis.capacity.array_space import is_calculated_minimum
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import is_client_hardware
-from planner.engine.core.formatting import storage_size
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import common
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import is_client_hardware
+from planner.engine.core.text.formatting import storage_size
 from planner.engine.designer.assumptions import assume_values, with_entered
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.stages.storage import BLOCK_STORAGE

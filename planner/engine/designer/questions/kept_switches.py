@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
-from planner.engine.core import quantities
-from planner.engine.core.added_parts import differs
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import is_client_hardware
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import common
 from planner.engine.core.paths import Names, find_value, map_parts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import differs
+from planner.engine.core.running.baseline import is_client_hardware
+from planner.engine.core.text import quantities
 from planner.engine.designer.assumptions import with_entered
 from planner.engine.designer.questions.answer_texts import amount
 from planner.engine.designer.questions.question import Turn, question

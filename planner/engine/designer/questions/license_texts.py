@@ -4,8 +4,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import fields
 from typing import Any
 
-from planner.engine.core.labels import choices
-from planner.engine.core.quantities import LICENSED_CORES, Quantity
+from planner.engine.core.text.labels import choices
+from planner.engine.core.text.quantities import LICENSED_CORES, Quantity
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.schema import OwnedLicenses
 

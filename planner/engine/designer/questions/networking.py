@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.designer.assumptions import assume_changes
 from planner.engine.designer.nic_cards import (
     NicKind,

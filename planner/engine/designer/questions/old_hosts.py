@@ -8,10 +8,10 @@ from dataclasses import replace
 from itertools import count
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from planner.engine.core.hardware import model_name
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts, other_nodes
-from planner.engine.core.known_hardware.processors import processor_vendor
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.hardware.known_hardware.processors import processor_vendor
 from planner.engine.core.plan import Plan, with_migration
+from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts, other_nodes
 from planner.engine.designer.host_nodes import (
     ANY_NODE,
     nodes_of_retired_hosts,

@@ -8,14 +8,18 @@ from itertools import count
 from string import ascii_uppercase
 from typing import TYPE_CHECKING, Any
 
-from planner.engine.core.assumptions import confirm_edited
-from planner.engine.core.copies import copy_as
-from planner.engine.core.derived_values import YEARS_OF_GROWTH, default_title, total_growth_percent
+from planner.engine.core.editing.assumptions import confirm_edited
+from planner.engine.core.editing.copies import copy_as
+from planner.engine.core.editing.derived_values import (
+    YEARS_OF_GROWTH,
+    default_title,
+    total_growth_percent,
+)
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
 from planner.engine.core.structure import UNSET, shape_of
-from planner.engine.core.vms import vm_by_name
+from planner.engine.core.workload.vms import vm_by_name
 from planner.engine.designer.assumptions import assume
 from planner.engine.designer.questions.backup import with_backup
 from planner.engine.designer.running_cluster import without_client_hardware

@@ -11,11 +11,11 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import TYPE_CHECKING, Any
 
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.faults import FieldFault, InputError
-from planner.engine.core.kept_hosts import HOST_HARDWARE, kept_node_names
 from planner.engine.core.paths import Names, first_field, map_parts, parts_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import HOST_HARDWARE, kept_node_names
 from planner.engine.core.structure import UNSET
 from planner.engine.designer.stages.networks import lan_of
 

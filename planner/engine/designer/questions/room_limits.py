@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from planner.engine.core.hardware.rooms import has_like_rooms
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import has_like_rooms
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.stages.storage import POOL, has_simple_storage
 

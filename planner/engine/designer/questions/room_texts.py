@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from planner.engine.core.rooms import ROOM_COUNT
+from planner.engine.core.hardware.rooms import ROOM_COUNT
 from planner.engine.designer.questions.between_rooms import NEITHER_ROOM
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.questions.rooms import UNNAMED

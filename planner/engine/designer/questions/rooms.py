@@ -12,11 +12,11 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from planner.engine.analysis.resiliency import RACK_LEVEL
-from planner.engine.core.assumptions import is_assumed, without_stale_assumptions
+from planner.engine.core.editing.assumptions import is_assumed, without_stale_assumptions
+from planner.engine.core.editing.renaming import rename_all_references, without_broken_references
+from planner.engine.core.hardware.rooms import ROOM_COUNT, first_room_switches, rooms_of
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import rename_all_references, without_broken_references
-from planner.engine.core.rooms import ROOM_COUNT, first_room_switches, rooms_of
 from planner.engine.designer.assumptions import assume_fields, assume_values, with_entered
 from planner.engine.designer.port_patterns import HBAS, NICS, PORTS
 from planner.engine.designer.questions.question import AnswersError

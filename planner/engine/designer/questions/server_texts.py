@@ -5,15 +5,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from planner.engine.core import quantities
-from planner.engine.core.hardware import split_vendor
-from planner.engine.core.known_hardware.processors import (
+from planner.engine.core.hardware.components import split_vendor
+from planner.engine.core.hardware.known_hardware.processors import (
     find_processor,
     is_processor_model,
     processor_vendor,
 )
-from planner.engine.core.processor_counts import BRAND, COUNT_BEFORE, NUMBER, SIGN, split_count
-from planner.engine.core.quantities import MEMORY_TRAITS, PER_NODE, THREADS
+from planner.engine.core.text import quantities
+from planner.engine.core.text.processor_counts import BRAND, COUNT_BEFORE, NUMBER, SIGN, split_count
+from planner.engine.core.text.quantities import MEMORY_TRAITS, PER_NODE, THREADS
 from planner.engine.designer.questions.answer_texts import (
     COUNT,
     ONLY_A_NUMBER,

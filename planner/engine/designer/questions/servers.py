@@ -7,15 +7,15 @@ from math import inf
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from planner.engine.analysis.several_clusters import names_in_use
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import existing_device, renamed_baseline
-from planner.engine.core.kept_hosts import kept_hosts, kept_node_names, other_nodes
-from planner.engine.core.known_hardware.processors import processor_vendor
-from planner.engine.core.name_series import free_names
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.renaming import rename_all_references
+from planner.engine.core.editing.value_changes import changes
+from planner.engine.core.hardware.known_hardware.processors import processor_vendor
 from planner.engine.core.paths import Names, find_value, map_parts, replace_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import rename_all_references
-from planner.engine.core.value_changes import changes
+from planner.engine.core.running.baseline import existing_device, renamed_baseline
+from planner.engine.core.running.kept_hosts import kept_hosts, kept_node_names, other_nodes
+from planner.engine.core.text.name_series import free_names
 from planner.engine.designer.assumptions import assume_changes, with_entered, with_reason
 from planner.engine.designer.host_nodes import as_new_server, nodes_of_retired_hosts
 from planner.engine.designer.node_copies import (

@@ -10,15 +10,15 @@ from typing import TYPE_CHECKING, Any
 from planner.engine.analysis.failures.cluster_state import witness_disk
 from planner.engine.analysis.failures.volume_state import array_of_volume
 from planner.engine.analysis.network_layout.cables import port_groups
-from planner.engine.core.array_types import is_equallogic_or_nimble
-from planner.engine.core.baseline import is_other_storage
-from planner.engine.core.copies import copy_as
+from planner.engine.core.editing.copies import copy_as
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.hardware.array_types import is_equallogic_or_nimble
+from planner.engine.core.hardware.rooms import cloud_witness
+from planner.engine.core.hardware.standby import dormant_ports, standby_ports
 from planner.engine.core.paths import Names, map_parts, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.rooms import cloud_witness
-from planner.engine.core.standby import dormant_ports, standby_ports
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.running.baseline import is_other_storage
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.designer.assumptions import assume_changes, assume_fields
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.questions.certification import HARDWARE, with_model

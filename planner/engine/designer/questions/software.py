@@ -7,9 +7,9 @@ from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any
 
 from planner.engine.core.plan import Plan
-from planner.engine.core.quantities import CALS
-from planner.engine.core.software import may_sell_software
-from planner.engine.core.vms import vm_by_name
+from planner.engine.core.text.quantities import CALS
+from planner.engine.core.workload.software import may_sell_software
+from planner.engine.core.workload.vms import vm_by_name
 from planner.engine.designer.questions.license_texts import (
     read_choice,
     read_count,

@@ -3,9 +3,15 @@
 import re
 from typing import Any, get_args
 
-from planner.engine.core.formatting import choice
-from planner.engine.core.hardware import split_vendor
-from planner.engine.core.quantities import CAPACITY, CONNECTORS, DRIVE_SIZE, PER_NODE, in_terabytes
+from planner.engine.core.hardware.components import split_vendor
+from planner.engine.core.text.formatting import choice
+from planner.engine.core.text.quantities import (
+    CAPACITY,
+    CONNECTORS,
+    DRIVE_SIZE,
+    PER_NODE,
+    in_terabytes,
+)
 from planner.engine.designer.questions.addresses import name_key
 from planner.engine.designer.questions.answer_texts import (
     COUNT,

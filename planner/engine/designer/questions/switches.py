@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING, Any
 from planner.engine.analysis.network_layout.cables import TO_CLIENTS, port_groups
 from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.analysis.network_layout.requirements import storage_kind
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.link_speeds import limiting_speed
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.hardware.link_speeds import limiting_speed
+from planner.engine.core.hardware.rooms import first_room_switches, switch_twins
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.rooms import first_room_switches, switch_twins
 from planner.engine.designer.assumptions import assume_changes, assume_values, with_entered
 from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS, PORTS
 from planner.engine.designer.port_traffic import has_direct_nics, storage_nics

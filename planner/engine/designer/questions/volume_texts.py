@@ -4,7 +4,12 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from planner.engine.core.quantities import FREE_PERCENT, VOLUME_FREE_SPACE, VOLUME_SIZE, Quantity
+from planner.engine.core.text.quantities import (
+    FREE_PERCENT,
+    VOLUME_FREE_SPACE,
+    VOLUME_SIZE,
+    Quantity,
+)
 from planner.engine.designer.questions.answer_texts import SEPARATOR
 from planner.engine.designer.questions.answer_values import ValueReader
 from planner.engine.designer.questions.question import AnswersError

@@ -6,17 +6,21 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any
 
-from planner.engine.core.accepted_findings import move_accepted, remove_accepted
-from planner.engine.core.assumptions import follow_assumed, is_assumed, without_stale_assumptions
-from planner.engine.core.formatting import windows_size
-from planner.engine.core.guessed_hardware import guessed_volumes
+from planner.engine.core.editing.accepted_findings import move_accepted, remove_accepted
+from planner.engine.core.editing.assumptions import (
+    follow_assumed,
+    is_assumed,
+    without_stale_assumptions,
+)
+from planner.engine.core.editing.renaming import rename_all_references, without_broken_references
 from planner.engine.core.limits import MAX_VOLUMES
-from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, path, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import rename_all_references, without_broken_references
-from planner.engine.core.vms import disks_by_volume
-from planner.engine.core.volume_names import plain_volume_name
+from planner.engine.core.running.guessed_hardware import guessed_volumes
+from planner.engine.core.text.formatting import windows_size
+from planner.engine.core.text.name_series import next_name
+from planner.engine.core.text.volume_names import plain_volume_name
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.designer.assumptions import assume_changes, with_entered
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.questions.question import AnswersError

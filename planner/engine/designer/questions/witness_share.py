@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.plan import Plan
 from planner.engine.designer.assumptions import assume_values, with_entered
 from planner.engine.designer.questions.kept_storage import YES_OR_NO

@@ -14,9 +14,9 @@ from planner.engine.analysis.network_layout.proposed_addresses import (
     ENDPOINT_PATTERNS,
     with_addresses,
 )
+from planner.engine.core.hardware.standby import dormant_ports, standby_ports, with_expected_standby
 from planner.engine.core.paths import Names, Position, map_parts, names_at, part_at, parts_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import dormant_ports, standby_ports, with_expected_standby
 from planner.engine.designer.assumptions import has_example_lan
 from planner.engine.designer.edit import WHOLE_PLAN, Edit
 from planner.engine.designer.stage import stage

@@ -6,12 +6,12 @@ from math import ceil
 
 from planner.engine.analysis.network_layout.addresses import with_array_ports
 from planner.engine.analysis.network_layout.cables import STORAGE
-from planner.engine.core.array_types import has_one_port_per_controller
-from planner.engine.core.name_series import next_name
-from planner.engine.core.ownership import added_controllers
+from planner.engine.core.hardware.array_types import has_one_port_per_controller
+from planner.engine.core.hardware.rooms import primary_arrays
 from planner.engine.core.paths import Names, parts_at, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import primary_arrays
+from planner.engine.core.running.ownership import added_controllers
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, WIRING
 from planner.engine.designer.port_traffic import has_direct_nics

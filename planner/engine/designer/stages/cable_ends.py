@@ -12,9 +12,9 @@ from typing import Any
 
 from planner.engine.analysis.connections.port_numbers import ports_today
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts, parts_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, PORTS, SWITCHES
 from planner.engine.designer.port_traffic import has_direct_nics

@@ -12,11 +12,11 @@ from planner.engine.analysis.network_layout.cables import (
     switches_of,
     with_cables,
 )
-from planner.engine.core.array_types import has_port_failover
 from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.array_types import has_port_failover
+from planner.engine.core.hardware.standby import twin_ports, with_expected_standby
 from planner.engine.core.paths import Names, map_parts, parts_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import twin_ports, with_expected_standby
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, SWITCHES, WIRING
 from planner.engine.designer.stage import stage

@@ -8,11 +8,11 @@ from typing import Any
 from planner.engine.analysis.capacity.array_space import array_spaces, space_limit_gib
 from planner.engine.analysis.capacity.storage_need import shares_datastores
 from planner.engine.analysis.capacity.storage_pool import pool_space
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.rooms import mirror_array, primary_arrays, rooms_of
 from planner.engine.core.paths import parts_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import mirror_array, primary_arrays, rooms_of
 from planner.engine.designer.edit import WHOLE_PLAN, Edit, Values
 from planner.engine.designer.running_cluster import least_size
 from planner.engine.designer.stage import stage

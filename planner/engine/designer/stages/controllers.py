@@ -6,12 +6,12 @@ from math import ceil
 from string import ascii_uppercase
 
 from planner.engine.analysis.connections.storage_paths import array_cables
-from planner.engine.core.array_types import is_active_passive, is_single_controller_nas
-from planner.engine.core.baseline import is_client_hardware
-from planner.engine.core.copies import copy_as
-from planner.engine.core.name_series import extend_names
+from planner.engine.core.editing.copies import copy_as
+from planner.engine.core.hardware.array_types import is_active_passive, is_single_controller_nas
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import is_client_hardware
+from planner.engine.core.text.name_series import extend_names
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.storage import ARRAY_MODEL, SIDES

@@ -4,8 +4,8 @@ from dataclasses import replace
 from math import ceil
 
 from planner.engine.analysis.capacity.array_space import space_limit_gib
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.known_hardware.nodes import is_known_value
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.known_hardware.nodes import is_known_value
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.designer.edit import Edit

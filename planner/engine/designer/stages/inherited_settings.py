@@ -6,9 +6,9 @@ The other stages leave these settings alone, because the running cluster has the
 from typing import Any, NamedTuple
 
 from planner.engine.analysis.lbfo import refused_teams
-from planner.engine.core.baseline import existing_device
 from planner.engine.core.paths import Names, map_parts, names_in, part_at, with_value
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.baseline import existing_device
 from planner.engine.designer.assumptions import assume_fields, with_entered
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.matching_cards import with_matching_cards

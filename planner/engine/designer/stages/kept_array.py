@@ -3,12 +3,12 @@
 from dataclasses import replace
 
 from planner.engine.analysis.connections.storage_paths import array_cables
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import existing_device, renamed_baseline
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_series import next_name
 from planner.engine.core.paths import Names, map_parts, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import existing_device, renamed_baseline
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS
 from planner.engine.designer.stage import stage

@@ -3,11 +3,11 @@
 from dataclasses import replace
 
 from planner.engine.core.grouping import common
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
-from planner.engine.core.known_hardware.nodes import known_vendor
-from planner.engine.core.known_hardware.processors import vendor_of
+from planner.engine.core.hardware.known_hardware.nodes import known_vendor
+from planner.engine.core.hardware.known_hardware.processors import vendor_of
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.stage import stage
 from planner.engine.schema import Node

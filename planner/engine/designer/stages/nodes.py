@@ -3,13 +3,13 @@
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.core.copies import copy_as
-from planner.engine.core.known_hardware.nodes import fitting_sockets, known_vendor
+from planner.engine.core.editing.copies import copy_as
+from planner.engine.core.editing.value_changes import changes
+from planner.engine.core.hardware.known_hardware.nodes import fitting_sockets, known_vendor
+from planner.engine.core.hardware.rooms import rooms_of
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import rooms_of
 from planner.engine.core.structure import UNSET, shape_of
-from planner.engine.core.value_changes import changes
 from planner.engine.designer.assumptions import has_reason
 from planner.engine.designer.edit import Edit, Values, only_missing
 from planner.engine.designer.nic_cards import cards_for, has_like_nics, nic_kind, usual_nics

@@ -5,10 +5,10 @@ from dataclasses import replace
 from planner.engine.analysis.network_layout.cables import is_cabled_directly, port_groups
 from planner.engine.analysis.network_layout.nics import slots
 from planner.engine.analysis.network_layout.requirements import MIN_NICS, storage_kind
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.paths import parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults
-from planner.engine.core.renaming import without_broken_references
 from planner.engine.designer.best_layout import best_layout
 from planner.engine.designer.chosen_layout import chosen_layout, follows_choices, wants_direct_nics
 from planner.engine.designer.edit import Edit

@@ -4,9 +4,9 @@ from dataclasses import replace
 from typing import Any
 
 from planner.engine.analysis.network_layout.networks import free_name
+from planner.engine.core.hardware.rooms import room_routes, rooms_of
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import room_routes, rooms_of
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.port_patterns import HBAS, NICS
 from planner.engine.designer.second_room import local_switches

@@ -9,13 +9,13 @@ from planner.engine.analysis.capacity.processors import processors_with_nodes_do
 from planner.engine.analysis.new_cluster import replaces_all_servers
 from planner.engine.analysis.placement.site_loss import site_losses
 from planner.engine.change_plan.kept_hosts.interim_licenses import interim_cores
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.known_hardware.nodes import known_cores
-from planner.engine.core.known_hardware.processors import is_processor_model
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.known_hardware.nodes import known_cores
+from planner.engine.core.hardware.known_hardware.processors import is_processor_model
+from planner.engine.core.hardware.rooms import rooms_of
 from planner.engine.core.paths import Names, map_parts, parts_at, values_at, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import rooms_of
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.license_costs import list_cost
 from planner.engine.designer.running_cluster import is_recorded, least_size

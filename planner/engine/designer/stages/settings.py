@@ -1,14 +1,14 @@
 """Suggests the settings of the cluster, its hosts, live migration and updates."""
 
 from planner.engine.analysis.several_clusters import names_in_use
-from planner.engine.core.derived_values import (
+from planner.engine.core.editing.derived_values import (
     default_iqn,
     default_organizational_unit,
     default_vm_path,
 )
-from planner.engine.core.name_series import free_names
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.name_series import free_names
 from planner.engine.designer.edit import WHOLE_PLAN, Edit, Values
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.kept_hosts import needs_compatibility

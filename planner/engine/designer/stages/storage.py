@@ -6,16 +6,16 @@ from typing import Any
 
 from planner.engine.analysis.network_layout.cables import is_cabled_directly
 from planner.engine.analysis.network_layout.networks import free_name
-from planner.engine.core.name_series import free_names
-from planner.engine.core.paths import Names, map_parts, with_value
-from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.renaming import without_broken_references
-from planner.engine.core.rooms import (
+from planner.engine.core.editing.renaming import without_broken_references
+from planner.engine.core.hardware.rooms import (
     first_room_switches,
     has_like_rooms,
     mirror_array,
     primary_arrays,
 )
+from planner.engine.core.paths import Names, map_parts, with_value
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.name_series import free_names
 from planner.engine.designer.edit import WHOLE_PLAN, Edit, Values
 from planner.engine.designer.second_room import with_mirror, with_twin_switches
 from planner.engine.designer.stage import stage

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from planner.engine.core.kept_hosts import kept_node_names
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_node_names
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.stage import stage
 from planner.engine.schema import Drive, Hba

@@ -4,9 +4,9 @@ The first pair serves the LAN. A second pair without uplinks is dedicated to sto
 A second room repeats these switches, and links each to its twin in the first.
 """
 
-from planner.engine.core.baseline import is_client_hardware
+from planner.engine.core.hardware.rooms import first_room_switches, switch_twins
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import first_room_switches, switch_twins
+from planner.engine.core.running.baseline import is_client_hardware
 from planner.engine.designer.edit import Edit, Values
 from planner.engine.designer.port_traffic import has_shared_subnet
 from planner.engine.designer.second_room import LINK_CABLES, twin_links

@@ -3,12 +3,12 @@
 from dataclasses import replace
 from functools import lru_cache, partial
 
-from planner.engine.core.assumptions import is_assumed, without_stale_assumptions
-from planner.engine.core.guest_os import parse_guest_os
-from planner.engine.core.labels import version_name
+from planner.engine.core.editing.assumptions import is_assumed, without_stale_assumptions
+from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.renaming import without_broken_references
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.guest_os import parse_guest_os
 from planner.engine.designer.edit import Edit, Values
 from planner.engine.designer.running_cluster import is_recorded
 from planner.engine.designer.stage import stage

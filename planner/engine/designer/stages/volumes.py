@@ -5,12 +5,12 @@ from dataclasses import replace
 from itertools import islice
 
 from planner.engine.analysis.capacity.volume_space import corrected_loads
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.name_series import names_after
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.rooms import primary_arrays
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import primary_arrays
-from planner.engine.core.vms import volumes_of
+from planner.engine.core.text.name_series import names_after
+from planner.engine.core.workload.vms import volumes_of
 from planner.engine.designer.edit import Edit, Values, only_missing
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.capacity import (

@@ -4,13 +4,13 @@ from collections import Counter
 from dataclasses import asdict, replace
 from itertools import count
 
-from planner.engine.core.derived_values import (
+from planner.engine.core.editing.derived_values import (
     default_witness_path,
 )
+from planner.engine.core.hardware.rooms import rooms_of
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import rooms_of
-from planner.engine.core.vms import volumes_of
+from planner.engine.core.workload.vms import volumes_of
 from planner.engine.designer.edit import Edit, Values
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.settings import FIRST_CLUSTER

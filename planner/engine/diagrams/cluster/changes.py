@@ -1,8 +1,13 @@
 """Decides which devices a drawing marks as new or upgraded."""
 
-from planner.engine.core.added_parts import increase, is_other_processor, new_cards, new_gpus
-from planner.engine.core.baseline import Device, existing_device
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import (
+    increase,
+    is_other_processor,
+    new_cards,
+    new_gpus,
+)
+from planner.engine.core.running.baseline import Device, existing_device
 from planner.engine.diagrams.cluster.model import Change
 from planner.engine.diagrams.cluster.options import DrawingOptions
 from planner.engine.schema import Node

@@ -4,10 +4,10 @@ from collections.abc import Iterator, Sequence
 
 from planner.engine.analysis.connections.switch_links import switch_links, uplinks
 from planner.engine.analysis.placement import place_all
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import abbreviate_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.text.name_ranges import abbreviate_names
 from planner.engine.diagrams.cluster.key import MARK_TEXTS
 from planner.engine.diagrams.cluster.model import Cluster
 from planner.engine.diagrams.cluster.options import DrawingOptions

@@ -5,9 +5,9 @@ from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple, get_args
 
-from planner.engine.core.formatting import gib, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import abbreviate_names, natural_sorted
+from planner.engine.core.text.formatting import gib, pluralize
+from planner.engine.core.text.name_ranges import abbreviate_names, natural_sorted
 from planner.engine.diagrams.cluster.model import Server, Vm, VmState
 from planner.engine.diagrams.cluster.packing import ROUNDING, PackedRect, pack
 from planner.engine.diagrams.cluster.shapes import Group, Path, Rect, Shape, short

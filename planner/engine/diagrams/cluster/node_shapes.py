@@ -4,7 +4,7 @@ import math
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.diagrams.cluster.labels import NAME, SPEC, Block, fit
 from planner.engine.diagrams.cluster.memory_grid import grid_rows, memory_grid
 from planner.engine.diagrams.cluster.model import Server

@@ -8,9 +8,9 @@ from dataclasses import replace
 
 from planner.engine.analysis.failures import Component
 from planner.engine.analysis.placement.model import vm_instances
-from planner.engine.core.formatting import gib, join_names, pluralize
-from planner.engine.core.kept_hosts import existing_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import existing_hosts
+from planner.engine.core.text.formatting import gib, join_names, pluralize
 from planner.engine.diagrams.cluster.drawing import Drawing
 from planner.engine.diagrams.cluster.key import KeyEntry
 from planner.engine.diagrams.cluster.layout import Layout

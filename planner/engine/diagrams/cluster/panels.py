@@ -4,7 +4,7 @@ import math
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.diagrams.cluster.drawing import Drawing
 from planner.engine.diagrams.cluster.key import KeyEntry
 from planner.engine.diagrams.cluster.labels import Block, fit

@@ -9,7 +9,7 @@ from planner.engine.analysis.connections.switch_networks import link_networks
 from planner.engine.analysis.failures import Component, FailureResult
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import physical_port, ports
+from planner.engine.core.hardware.host_ports import physical_port, ports
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
 from planner.engine.diagrams.cluster.model import CLIENT_NETWORK, Cable, Port, Role

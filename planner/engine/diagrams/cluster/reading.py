@@ -7,12 +7,12 @@ from planner.engine.analysis.connections.storage_paths import stack_members
 from planner.engine.analysis.connections.switch_links import uplinks
 from planner.engine.analysis.failures import Component
 from planner.engine.analysis.placement import place_all
-from planner.engine.core.formatting import gbps, ms
 from planner.engine.core.grouping import by_key
-from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.text.formatting import gbps, ms
 from planner.engine.diagrams.cluster.changes import is_new
 from planner.engine.diagrams.cluster.model import (
     CLIENT_NETWORK,

@@ -13,12 +13,12 @@ from planner.engine.analysis.failures import Component, FailureResult
 from planner.engine.analysis.failures.identical_components import OF_NODES
 from planner.engine.analysis.placement import place_all
 from planner.engine.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
-from planner.engine.core.formatting import choice, gib, pluralize
-from planner.engine.core.host_ports import ports
-from planner.engine.core.name_ranges import are_consecutive, name_span
+from planner.engine.core.hardware.host_ports import ports
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.text.formatting import choice, gib, pluralize
+from planner.engine.core.text.name_ranges import are_consecutive, name_span
 from planner.engine.diagrams.cluster.certification import worst_mark
 from planner.engine.diagrams.cluster.changes import node_change
 from planner.engine.diagrams.cluster.folding import Stack, fold_nodes

@@ -10,14 +10,14 @@ from typing import NamedTuple
 from planner.engine.analysis.failures import Component
 from planner.engine.analysis.failures.components import with_kind
 from planner.engine.analysis.failures.current_faults import already_down
-from planner.engine.core.formatting import pluralize, storage_size, windows_size
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import guessed_volumes
-from planner.engine.core.hosted_arrays import is_hosted
+from planner.engine.core.hardware.hosted_arrays import is_hosted
+from planner.engine.core.hardware.standby import standby_ports
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import standby_ports
-from planner.engine.core.unread_nodes import nodes_with_unknown_drives
+from planner.engine.core.running.guessed_hardware import guessed_volumes
+from planner.engine.core.running.unread_nodes import nodes_with_unknown_drives
+from planner.engine.core.text.formatting import pluralize, storage_size, windows_size
 from planner.engine.diagrams.cluster.certification import worst_mark
 from planner.engine.diagrams.cluster.changes import is_new
 from planner.engine.diagrams.cluster.model import Controller, Part, State, Store

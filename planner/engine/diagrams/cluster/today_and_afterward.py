@@ -2,9 +2,9 @@
 
 from collections.abc import Sequence
 
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.diagrams.cluster.drawing import Drawing
 from planner.engine.diagrams.cluster.old_hosts import host_server, placement_key, vms_by_host
 from planner.engine.diagrams.cluster.options import DrawingOptions, Pin

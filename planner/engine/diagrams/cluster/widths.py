@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from planner.engine.analysis.connections.direct_cables import direct_partners
-from planner.engine.core.host_ports import physical_port, ports
+from planner.engine.core.hardware.host_ports import physical_port, ports
 from planner.engine.core.plan import Plan
 from planner.engine.diagrams.cluster.model import CLIENT_NETWORK, Cluster, Part, Site, Store
 from planner.engine.diagrams.cluster.node_shapes import PORTS_PADDING, port_slots

@@ -1,10 +1,10 @@
 """Acceptance tests for the cluster's health, its name and its networks."""
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.name_resolution import uses_hosts_files
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.name_resolution import uses_hosts_files
+from planner.engine.core.hardware.traffic_classes import has_roce, traffic_classes_text
 from planner.engine.core.plan import Plan
-from planner.engine.core.traffic_classes import has_roce, traffic_classes_text
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.acceptance.conditions import (
     has_csvs,
     has_pool,

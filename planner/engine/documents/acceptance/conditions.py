@@ -11,11 +11,11 @@ from planner.engine.analysis.failures.vm_outcomes import SharedResults
 from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.analysis.placement.processors import processor_mismatches
-from planner.engine.core.backup import retention_of
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.hosted_arrays import hosted_arrays
-from planner.engine.core.lifecycle import versions_after
+from planner.engine.core.dates.lifecycle import versions_after
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.workload.backup import retention_of
 from planner.engine.schema.fields import Version
 
 # Why a node cannot be drained and restarted unnoticed: the cluster needs every node, values are

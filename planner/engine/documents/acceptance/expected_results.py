@@ -15,10 +15,10 @@ from planner.engine.analysis.failures.replicas import standby_arrays
 from planner.engine.analysis.failures.vm_requirements import intact_cluster
 from planner.engine.analysis.quorum.dynamic_quorum import dynamic_quorum
 from planner.engine.core.grouping import by_key, common
-from planner.engine.core.host_ports import vm_switches
+from planner.engine.core.hardware.host_ports import vm_switches
+from planner.engine.core.hardware.rooms import site_noun
+from planner.engine.core.hardware.standby import standby_ports
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
-from planner.engine.core.standby import standby_ports
 from planner.engine.documents.acceptance.conditions import has_csvs, has_pool, runs_at_least
 from planner.engine.documents.build_steps.name_lists import awaits_nodes
 from planner.engine.documents.build_steps.plan_terms import hyper_v_switch_name

@@ -8,10 +8,10 @@ from planner.engine.analysis.failures import Component
 from planner.engine.analysis.failures.components import with_kind
 from planner.engine.analysis.failures.impact import Impact
 from planner.engine.analysis.failures.phrases import names_text
-from planner.engine.core.formatting import and_list
-from planner.engine.core.name_ranges import list_items
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.name_ranges import list_items
 from planner.engine.documents.acceptance.conditions import (
     POOL_IS_REPAIRED,
     has_cache_drives,

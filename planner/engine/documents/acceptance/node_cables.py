@@ -3,8 +3,8 @@
 from typing import NamedTuple
 
 from planner.engine.analysis.connections.direct_cables import direct_partners
-from planner.engine.core.host_ports import is_direct
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.host_ports import is_direct
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Network, Node

@@ -6,7 +6,7 @@ from itertools import count
 
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.lifecycle import upgrade_obstacle
+from planner.engine.core.dates.lifecycle import upgrade_obstacle
 from planner.engine.core.plan import Plan
 from planner.engine.documents.acceptance.cluster import CLUSTER, NETWORKS
 from planner.engine.documents.acceptance.conditions import version_in_operation

@@ -4,9 +4,9 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.failures.effects import FAILOVER
-from planner.engine.core.formatting import and_list
+from planner.engine.core.hardware.rooms import mirror_array, room_routes
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import mirror_array, room_routes
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.acceptance.conditions import storage_is_repaired
 from planner.engine.documents.acceptance.failure_actions import ALIGN_ARRAYS
 from planner.engine.documents.acceptance.model import AcceptanceTest

@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from planner.engine.change_plan import change_plan
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.documents.acceptance.model import AcceptanceTest
 from planner.engine.documents.acceptance.numbered import FUNCTIONAL_TESTS, numbered_tests
 from planner.engine.documents.acceptance.test_cases import choose_failover_tests

@@ -20,9 +20,9 @@ from planner.engine.analysis.failures.replicas import serving_arrays, standby_ar
 from planner.engine.analysis.failures.vm_outcomes import SharedResults
 from planner.engine.analysis.placement.site_loss import site_losses
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import and_list
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.acceptance.conditions import with_nominal_vm_sizes
 from planner.engine.documents.acceptance.expected_results import expected_result, lost_paths
 from planner.engine.documents.acceptance.failure_actions import (

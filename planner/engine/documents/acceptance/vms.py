@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.backup import sells_backup, sold_protection
-from planner.engine.core.formatting import and_list
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import virtual_nics_by_vlan
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.workload.backup import sells_backup, sold_protection
+from planner.engine.core.workload.vms import virtual_nics_by_vlan
 from planner.engine.documents.acceptance.conditions import (
     MaintenanceLimit,
     backup_product,

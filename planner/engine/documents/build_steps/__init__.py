@@ -7,10 +7,10 @@ from itertools import islice
 from planner.engine.change_plan import dated_tasks
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.core.caching import latest_per_plan
-from planner.engine.core.kept_hosts import kept_node_names
-from planner.engine.core.lifecycle import upgrade_obstacle
+from planner.engine.core.dates.lifecycle import upgrade_obstacle
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.core.running.kept_hosts import kept_node_names
 from planner.engine.documents.build_steps.migration_tasks import (
     with_offer_facts,
     with_own_tasks,

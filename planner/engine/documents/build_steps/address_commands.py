@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from planner.engine.analysis.network_atc import uses_network_atc
-from planner.engine.core.name_resolution import dns_servers, lacks_dns_servers
+from planner.engine.core.hardware.name_resolution import dns_servers, lacks_dns_servers
 from planner.engine.core.plan import Connection, Plan
 from planner.engine.documents.build_steps.command_line import (
     NO_PROMPT,

@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Sequence
 from functools import partial
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.name_resolution import dns_servers, lacks_dns_servers
+from planner.engine.core.hardware.name_resolution import dns_servers, lacks_dns_servers
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.address_commands import (
     address_commands,
     is_moved_by_atc,

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.backup import Protection, backup_vm, protection_of, retention_of
-from planner.engine.core.formatting import gib, pluralize
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import rows_of
+from planner.engine.core.text.formatting import gib, pluralize
+from planner.engine.core.workload.backup import Protection, backup_vm, protection_of, retention_of
+from planner.engine.core.workload.vm_origins import rows_of
 from planner.engine.documents.acceptance.conditions import backup_product
 from planner.engine.documents.acceptance.model import Wording
 from planner.engine.documents.build_steps.model import Step, once

@@ -7,14 +7,14 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.new_cluster.inherited_guesses import inherited_guesses
 from planner.engine.change_plan.shared_space import temporary_volume
 from planner.engine.change_plan.work import BuildCluster
-from planner.engine.core.baseline import renamed_baseline
 from planner.engine.core.caching import copy_cached, once_per_plan
-from planner.engine.core.derived_values import default_vm_path
-from planner.engine.core.name_series import next_name
-from planner.engine.core.ownership import with_ownership
+from planner.engine.core.editing.derived_values import default_vm_path
+from planner.engine.core.editing.renaming import rename_all_references
 from planner.engine.core.paths import Names, find_value, map_parts, values_at, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.renaming import rename_all_references
+from planner.engine.core.running.baseline import renamed_baseline
+from planner.engine.core.running.ownership import with_ownership
+from planner.engine.core.text.name_series import next_name
 from planner.engine.documents.build_steps.guesses import NETWORK_LABELS, guess
 from planner.engine.schema import Hba, Nic, Volume
 

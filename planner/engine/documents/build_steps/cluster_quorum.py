@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.labels import version_name
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.labels import version_name
 from planner.engine.documents.build_steps.command_line import (
     ON,
     Code,

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from enum import Enum
 from unicodedata import east_asian_width
 
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.guesses import blank_label, guess
 from planner.engine.documents.build_steps.psd1 import Data, Shown, is_unprintable, write
 from planner.engine.documents.content.steps import Caution, Commands, Instruction

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.connections.file_servers import port_networks
 from planner.engine.analysis.connections.storage_paths import network_of
-from planner.engine.core.host_ports import is_direct
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.host_ports import is_direct
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.traffic_classes import ROCE
 from planner.engine.core.plan import Connection, Plan
-from planner.engine.core.traffic_classes import ROCE
 from planner.engine.documents.build_steps.plan_terms import (
     behind_switch_or_team,
     jumbo_mtu,

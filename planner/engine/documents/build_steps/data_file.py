@@ -11,11 +11,11 @@ from planner.engine.analysis.capacity.storage_pool import drive_roles
 from planner.engine.analysis.fault_domains import fault_domains
 from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.analysis.preferred_site import preferred_site
-from planner.engine.core.backup import without_backup_vm
-from planner.engine.core.link_speeds import link_gbps
-from planner.engine.core.name_resolution import dns_servers
+from planner.engine.core.hardware.link_speeds import link_gbps
+from planner.engine.core.hardware.name_resolution import dns_servers
+from planner.engine.core.hardware.traffic_classes import has_roce, roce_nics, traffic_classes
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.traffic_classes import has_roce, roce_nics, traffic_classes
+from planner.engine.core.workload.backup import without_backup_vm
 from planner.engine.documents.build_steps.guesses import derived
 from planner.engine.documents.build_steps.name_lists import awaits_nodes
 from planner.engine.documents.build_steps.network_atc import intent_data

@@ -4,10 +4,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.engine.change_plan.work import RetireHosts
-from planner.engine.core.formatting import and_list, pluralize
-from planner.engine.core.kept_hosts import existing_hosts
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import migrated_rows
+from planner.engine.core.running.kept_hosts import existing_hosts
+from planner.engine.core.text.formatting import and_list, pluralize
+from planner.engine.core.workload.vm_origins import migrated_rows
 from planner.engine.documents.build_steps.model import ARRAY, Step, once
 from planner.engine.documents.build_steps.name_lists import all_names
 from planner.engine.documents.content.steps import Caution, Instruction

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.host_ports import is_direct
+from planner.engine.core.hardware.host_ports import is_direct
 from planner.engine.core.plan import Plan
 from planner.engine.documents.build_steps.command_line import argument, block, command
 from planner.engine.documents.build_steps.data_file import features

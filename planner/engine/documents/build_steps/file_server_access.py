@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.connections.file_servers import port_networks, storage_networks
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.command_line import ON, argument, command
 from planner.engine.documents.build_steps.model import Step, each_node
 from planner.engine.documents.build_steps.plan_terms import (

@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.placement.live_migration import can_live_migrate
-from planner.engine.core.applications import applications
-from planner.engine.core.backup import sells_backup
-from planner.engine.core.formatting import and_list, join_names
-from planner.engine.core.host_devices import is_tied
-from planner.engine.core.labels import version_name
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list, join_names
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.applications import applications
+from planner.engine.core.workload.backup import sells_backup
+from planner.engine.core.workload.host_devices import is_tied
 from planner.engine.documents.acceptance.conditions import (
     backup_product,
     can_migrate,

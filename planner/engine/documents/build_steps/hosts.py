@@ -3,21 +3,21 @@
 from collections.abc import Iterator, Sequence
 
 from planner.engine.analysis.capacity.storage_pool import pool_drives
-from planner.engine.core.baseline import is_in_place
-from planner.engine.core.formatting import and_list, gib, pluralize, storage_size
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import ports
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.kept_hosts import kept_hosts, kept_node_names
-from planner.engine.core.labels import system_name
-from planner.engine.core.ownership import (
+from planner.engine.core.hardware.host_ports import ports
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.baseline import is_in_place
+from planner.engine.core.running.kept_hosts import kept_hosts, kept_node_names
+from planner.engine.core.running.ownership import (
     added_capacity_gib,
     added_cards,
     added_controllers,
     added_memory_gib,
     added_processors,
 )
-from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list, gib, pluralize, storage_size
+from planner.engine.core.text.labels import system_name
 from planner.engine.documents.build_steps.command_line import ON, argument, command, literal, netsh
 from planner.engine.documents.build_steps.data_file import host_settings
 from planner.engine.documents.build_steps.data_values import texts

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.network_atc import uses_network_atc
-from planner.engine.core.formatting import and_list
-from planner.engine.core.host_devices import uses_gpu_partition, vms_with_gpu
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.workload.host_devices import uses_gpu_partition, vms_with_gpu
 from planner.engine.documents.build_steps.command_line import OMIT, ON, Code, command, placeholder
 from planner.engine.documents.build_steps.data_file import cluster_limits_smb, hyper_v_data
 from planner.engine.documents.build_steps.data_values import Entry

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.name_resolution import uses_hosts_files
+from planner.engine.core.hardware.name_resolution import uses_hosts_files
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.acceptance.conditions import other_nodes
 from planner.engine.documents.build_steps.command_line import (
     OMIT,

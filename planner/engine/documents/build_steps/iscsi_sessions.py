@@ -6,10 +6,10 @@ from functools import partial
 from itertools import chain
 
 from planner.engine.analysis.connections.storage_paths import storage_ports
-from planner.engine.core.array_types import uses_single_subnet
-from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.grouping import by_key, common
+from planner.engine.core.hardware.array_types import uses_single_subnet
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.documents.build_steps.address_commands import address_variable
 from planner.engine.documents.build_steps.command_line import (
     OMIT,

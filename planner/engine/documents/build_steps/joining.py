@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from planner.engine.analysis.fault_domains import fault_domains
 from planner.engine.analysis.placement.live_migration import can_live_migrate
-from planner.engine.core.hosted_arrays import hosted_arrays
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays
 from planner.engine.core.plan import Plan
 from planner.engine.documents.build_steps.cluster import has_workgroup_cmdlets
 from planner.engine.documents.build_steps.command_line import (

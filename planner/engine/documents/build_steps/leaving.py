@@ -4,10 +4,10 @@ from collections.abc import Iterator, Sequence
 
 from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.analysis.unnamed_vms import describe_vms
-from planner.engine.core.formatting import and_list
-from planner.engine.core.health import faults_preventing_drain
-from planner.engine.core.hosted_arrays import hosted_arrays, storage_vms
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays, storage_vms
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.health import faults_preventing_drain
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.acceptance.conditions import has_pool, storage_is_repaired
 from planner.engine.documents.build_steps.cluster_quorum import move_core_group
 from planner.engine.documents.build_steps.command_line import (

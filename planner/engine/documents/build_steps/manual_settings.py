@@ -2,8 +2,8 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Connection, Plan, at_least
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.connections import serves_iscsi_alone
 from planner.engine.documents.build_steps.plan_terms import (
     has_server_core,

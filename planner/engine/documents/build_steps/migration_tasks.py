@@ -12,7 +12,7 @@ from planner.engine.change_plan.work import (
     Own,
     Prepare,
 )
-from planner.engine.core.project_dates import CLIENT_VMS, MILESTONES, ProjectDates
+from planner.engine.core.dates.project_dates import CLIENT_VMS, MILESTONES, ProjectDates
 from planner.engine.documents.build_steps.hyper_v_migration import FIRST_STEP
 from planner.engine.documents.build_steps.model import BuildStage, Step
 from planner.engine.documents.build_steps.own_task import own_task_step

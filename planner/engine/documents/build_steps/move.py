@@ -14,11 +14,11 @@ from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.old_hosts import may_have_replicas
 from planner.engine.change_plan.vm_versions import can_import
 from planner.engine.change_plan.work import AddTemporaryController, BuildCluster, RetireHosts, Work
-from planner.engine.core.formatting import gib, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vm_origins import has_only_physical, rows_of, source_servers
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import gib, pluralize
+from planner.engine.core.workload.vm_origins import has_only_physical, rows_of, source_servers
 from planner.engine.documents.build_steps.conversion import procedure, tools
 from planner.engine.documents.build_steps.datastores import release_datastores
 from planner.engine.documents.build_steps.erasure import erasure_caution

@@ -3,10 +3,10 @@
 import re
 from collections.abc import Iterable, Sequence
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.name_ranges import name_ranges, natural_sorted
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.name_ranges import name_ranges, natural_sorted
 
 MAX_NAMES = 8
 

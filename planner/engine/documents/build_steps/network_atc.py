@@ -4,9 +4,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from planner.engine.analysis.network_atc import Intent, intents, typical_node, uses_network_atc
-from planner.engine.core.formatting import and_list
+from planner.engine.core.hardware.traffic_classes import roce_nics, traffic_classes
 from planner.engine.core.plan import Plan
-from planner.engine.core.traffic_classes import roce_nics, traffic_classes
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.address_commands import ETHERNET_HEADER, is_moved_by_atc
 from planner.engine.documents.build_steps.address_steps import host_address_steps
 from planner.engine.documents.build_steps.command_line import ON, command

@@ -9,9 +9,9 @@ from planner.engine.analysis.capacity.storage_pool import pool_drives
 from planner.engine.analysis.connections.storage_paths import StoragePort, paths
 from planner.engine.analysis.network_atc import host_adapter, intents, uses_network_atc
 from planner.engine.core.grouping import common
-from planner.engine.core.host_ports import guest_networks, host_networks, uses_weights
+from planner.engine.core.hardware.host_ports import guest_networks, host_networks, uses_weights
+from planner.engine.core.hardware.traffic_classes import TrafficClasses, roce_nics, traffic_classes
 from planner.engine.core.plan import Connection, Plan, at_least
-from planner.engine.core.traffic_classes import TrafficClasses, roce_nics, traffic_classes
 from planner.engine.documents.build_steps.connections import (
     adapter_mtu,
     is_tagged,

@@ -6,7 +6,7 @@ from string import ascii_lowercase
 
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.engine.core.typed_lists import list_items
+from planner.engine.core.text.typed_lists import list_items
 from planner.engine.documents.build_steps.model import DESK, EVERY_NODE, Step
 from planner.engine.documents.content.steps import Commands, instructions
 from planner.engine.schema import Node, OwnStep, OwnWork, StepNote

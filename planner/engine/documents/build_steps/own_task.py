@@ -1,7 +1,7 @@
 """The step by which a task that the consultant has added is printed and ticked off."""
 
 from planner.engine.change_plan.model import Task
-from planner.engine.core.typed_lists import list_items
+from planner.engine.core.text.typed_lists import list_items
 from planner.engine.documents.build_steps.model import Step, once
 from planner.engine.documents.content.steps import Caution
 

@@ -5,11 +5,11 @@ from collections.abc import Iterable, Sequence
 
 from planner.engine.analysis.connections.storage_paths import HBA_KINDS
 from planner.engine.analysis.network_atc import host_adapter, intents, uses_network_atc
-from planner.engine.core.formatting import and_list
-from planner.engine.core.host_ports import is_direct
-from planner.engine.core.lifecycle import upgrade_declared
+from planner.engine.core.dates.lifecycle import upgrade_declared
+from planner.engine.core.hardware.host_ports import is_direct
 from planner.engine.core.plan import Connection, Plan, at_least
-from planner.engine.core.volume_names import plain_volume_name
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.volume_names import plain_volume_name
 from planner.engine.documents.build_steps.guesses import derived
 from planner.engine.schema import Drive, Hba, Network, Nic, NicTeam, Node, StorageArray, Volume
 

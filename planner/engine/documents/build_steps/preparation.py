@@ -12,16 +12,20 @@ from planner.engine.analysis.connections.switch_networks import (
     linked_groups,
     switches_by_network,
 )
-from planner.engine.core.added_parts import is_uncertified
-from planner.engine.core.baseline import existing_device, is_client_hardware, renamed_baseline
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import is_direct
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.labels import choices, version_name
+from planner.engine.core.hardware.host_ports import is_direct
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.added_parts import is_uncertified
+from planner.engine.core.running.baseline import (
+    existing_device,
+    is_client_hardware,
+    renamed_baseline,
+)
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import choices, version_name
 from planner.engine.documents.build_steps.command_line import literal
 from planner.engine.documents.build_steps.connections import is_direct_iscsi
 from planner.engine.documents.build_steps.model import ARRAY, DESK, Step, each_node, once

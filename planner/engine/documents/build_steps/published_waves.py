@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.formatting import date, pluralize
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import date, pluralize
 from planner.engine.documents.build_steps import numbered, unnumbered_stages
 from planner.engine.documents.build_steps.model import DESK, BuildStage, Reference, Step, once
 from planner.engine.documents.build_steps.wave_steps import ACCEPTED

@@ -3,16 +3,16 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.network_atc import uses_network_atc
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
-from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.traffic_classes import (
+from planner.engine.core.hardware.traffic_classes import (
     TrafficClass,
     roce_nics,
     switched_roce_nics,
     traffic_classes,
     traffic_classes_text,
 )
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.command_line import NO_PROMPT, Code, command
 from planner.engine.documents.build_steps.model import Step, each_node, run
 from planner.engine.documents.build_steps.network_checks import check_rdma

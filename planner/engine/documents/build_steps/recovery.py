@@ -10,9 +10,9 @@ from planner.engine.analysis.recovery import (
     replica_groups,
     unprotected_dependencies,
 )
-from planner.engine.core.applications import applications_of
-from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.applications import applications_of
 from planner.engine.documents.build_steps.model import ARRAY, Step, once, run
 from planner.engine.documents.build_steps.name_lists import vm_list
 from planner.engine.documents.build_steps.replica_steps import prepare_replica, start_replication

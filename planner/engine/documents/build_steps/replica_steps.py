@@ -10,9 +10,9 @@ from planner.engine.analysis.recovery import (
     replica_groups,
     replicated_vms,
 )
-from planner.engine.core.applications import applications_of
-from planner.engine.core.formatting import and_list, mbps, pluralize
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list, mbps, pluralize
+from planner.engine.core.workload.applications import applications_of
 from planner.engine.documents.build_steps.command_line import (
     OMIT,
     Code,

@@ -4,11 +4,11 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.change_plan import dated_tasks
-from planner.engine.core.formatting import and_list
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.dates.project_dates import ProjectDates
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
-from planner.engine.core.vm_origins import source_servers
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.workload.vm_origins import source_servers
 from planner.engine.documents.acceptance.conditions import has_cno
 from planner.engine.documents.build_steps.address_steps import (
     joins_with_temporary_addresses,

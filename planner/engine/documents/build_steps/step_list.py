@@ -5,8 +5,8 @@ from itertools import takewhile
 
 from planner.engine import plan_json
 from planner.engine.change_plan.work import BuildCluster
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.documents.build_steps import Step, steps
 from planner.engine.documents.build_steps.beside_cluster import built_plan
 from planner.engine.documents.build_steps.hyper_v_migration import FIRST_STEP

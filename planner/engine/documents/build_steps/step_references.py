@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.model import Step
 
 

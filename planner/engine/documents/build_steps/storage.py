@@ -4,17 +4,17 @@ from collections.abc import Iterator, Sequence
 
 from planner.engine.analysis.capacity.array_space import volumes_by_array
 from planner.engine.analysis.connections.fibre_channel_zones import build_fabric_zones
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import common
-from planner.engine.core.hosted_arrays import (
+from planner.engine.core.hardware.hosted_arrays import (
     hosted_arrays,
     is_hosted,
     mirror_networks,
     physical_arrays,
 )
-from planner.engine.core.labels import version_name
+from planner.engine.core.hardware.standby import dormant_ports
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.standby import dormant_ports
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import version_name
 from planner.engine.documents.build_steps.beside_cluster import kept_shares
 from planner.engine.documents.build_steps.command_line import (
     OMIT,

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.connections.storage_paths import StoragePort, paths_to, storage_ports
-from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.hardware.standby import standby_ports
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import standby_ports
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.documents.build_steps.command_line import (
     NO_PROMPT,
     command,

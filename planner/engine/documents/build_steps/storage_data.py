@@ -8,9 +8,9 @@ from planner.engine.analysis.capacity.storage_pool import drive_roles
 from planner.engine.analysis.connections.storage_paths import is_at_partner_site, paths_to
 from planner.engine.analysis.failures.replicas import serving_arrays
 from planner.engine.analysis.resiliency import FOR_TWO_SERVERS, resiliency_to_build
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.documents.build_steps.plan_terms import (
     BLOCK,
     count_text,

@@ -18,11 +18,11 @@ from planner.engine.analysis.connections.switch_networks import (
 )
 from planner.engine.analysis.network_atc import intents, uses_network_atc
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import name_ranges, natural_sorted
 from planner.engine.core.paths import part_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.name_ranges import name_ranges, natural_sorted
 from planner.engine.documents.build_steps.connections import is_tagged
 from planner.engine.documents.build_steps.plan_terms import jumbo_mtu
 from planner.engine.schema import ArrayPort, Network, Nic, Node, Switch

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.network_atc import uses_network_atc
-from planner.engine.core.formatting import and_list, choice
 from planner.engine.core.plan import Connection, Plan, at_least
+from planner.engine.core.text.formatting import and_list, choice
 from planner.engine.documents.build_steps.address_commands import remove_temporary_commands
 from planner.engine.documents.build_steps.address_steps import host_address_steps
 from planner.engine.documents.build_steps.command_line import command

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from planner.engine.change_plan.domain_outages import TEMPORARY_CONTROLLER_GIB
 from planner.engine.change_plan.model import ChangePlan, Task
 from planner.engine.change_plan.work import AddTemporaryController
-from planner.engine.core.formatting import gib
+from planner.engine.core.text.formatting import gib
 from planner.engine.documents.build_steps.model import Step, once
 from planner.engine.documents.build_steps.name_lists import all_names
 

@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Iterator, Sequence
 
 from planner.engine.change_plan.model import TemporaryVlan
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.model import NETWORK_TEAM, Step, once
 from planner.engine.documents.build_steps.switch_ports import trunk_text
 

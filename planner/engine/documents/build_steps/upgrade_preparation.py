@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import FUNCTIONAL_LEVELS
+from planner.engine.core.dates.lifecycle import FUNCTIONAL_LEVELS
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import version_name
 from planner.engine.documents.build_steps.command_line import command
 from planner.engine.documents.build_steps.model import DESK, Step, once, run
 from planner.engine.documents.build_steps.plan_terms import uses_s2d

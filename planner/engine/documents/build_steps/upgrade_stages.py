@@ -11,8 +11,8 @@ from dataclasses import replace
 from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.change_plan import Task, change_plan
 from planner.engine.change_plan.work import UpgradeWindows
-from planner.engine.core.labels import version_name
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.labels import version_name
 from planner.engine.documents.build_steps.command_line import Code, literal, placeholder
 from planner.engine.documents.build_steps.features import initiators
 from planner.engine.documents.build_steps.handover import hand_over, prove_cluster

@@ -8,10 +8,10 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
 from planner.engine.change_plan.vm_versions import has_dynamic_mode
-from planner.engine.core.formatting import join_names
-from planner.engine.core.host_ports import vm_switches
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.hardware.host_ports import vm_switches
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.documents.build_steps.command_line import (
     OMIT,
     ON,

@@ -4,12 +4,18 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from planner.engine.analysis.capacity.saved_state import other_stop_actions
-from planner.engine.core.applications import applications_of
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.guest_os import WINDOWS_11, Family, Numbers, is_linux, parse_guest_os
-from planner.engine.core.host_ports import vm_switches
+from planner.engine.core.hardware.host_ports import vm_switches
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import split_by_volume
+from planner.engine.core.workload.applications import applications_of
+from planner.engine.core.workload.guest_os import (
+    WINDOWS_11,
+    Family,
+    Numbers,
+    is_linux,
+    parse_guest_os,
+)
+from planner.engine.core.workload.vms import split_by_volume
 from planner.engine.documents.build_steps.plan_terms import (
     hyper_v_switch_name,
     is_2008r2,

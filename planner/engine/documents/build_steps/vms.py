@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.engine.analysis.placement.live_migration import can_live_migrate
-from planner.engine.core.backup import without_backup_vm
-from planner.engine.core.formatting import and_list, join_names, pluralize
-from planner.engine.core.host_devices import uses_gpu_partition, vms_with_gpu
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vm_origins import new_rows, new_vm_count
-from planner.engine.core.vms import clustered_vms
+from planner.engine.core.text.formatting import and_list, join_names, pluralize
+from planner.engine.core.workload.backup import without_backup_vm
+from planner.engine.core.workload.host_devices import uses_gpu_partition, vms_with_gpu
+from planner.engine.core.workload.vm_origins import new_rows, new_vm_count
+from planner.engine.core.workload.vms import clustered_vms
 from planner.engine.documents.acceptance.conditions import declines_backup
 from planner.engine.documents.build_steps.added_steps import CREATE_NEW_VMS
 from planner.engine.documents.build_steps.command_line import OMIT, command, literal, placeholder

@@ -5,8 +5,8 @@ from functools import partial
 
 from planner.engine.analysis.connections.storage_paths import paths_to
 from planner.engine.analysis.failures.replicas import storage_replica_of
-from planner.engine.core.formatting import and_list, join_names
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list, join_names
 from planner.engine.documents.build_steps.command_line import (
     Code,
     Value,

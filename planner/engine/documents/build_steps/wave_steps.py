@@ -8,10 +8,10 @@ from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.change_plan import ChangePlan, Task
 from planner.engine.change_plan.kept_hosts.sides import Sides
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.core.appliance_names import BACKUP
-from planner.engine.core.formatting import date, hours, pluralize, storage_size
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import date, hours, pluralize, storage_size
+from planner.engine.core.workload.appliance_names import BACKUP
 from planner.engine.documents.build_steps.conversion.tools import may_run_from_backup
 from planner.engine.documents.build_steps.migration_tasks import task_facts
 from planner.engine.documents.build_steps.model import DESK, Reference, Step, once

@@ -6,8 +6,8 @@ from dataclasses import replace
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.work import ExtendVolumes
-from planner.engine.core.formatting import gib
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib
 from planner.engine.documents.build_steps.beside_cluster import built_plan, printed_plan
 from planner.engine.documents.chapters.bill_of_materials import material_table
 from planner.engine.documents.chapters.build_steps import stages

@@ -10,8 +10,8 @@ from planner.engine.change_plan.work import (
     UpgradeWindows,
     VisitNode,
 )
-from planner.engine.core.formatting import and_list, gib
-from planner.engine.core.labels import version_name
+from planner.engine.core.text.formatting import and_list, gib
+from planner.engine.core.text.labels import version_name
 from planner.engine.documents.chapters.resilience import capitalize, in_words
 
 MAX_SUBJECTS = 3  # as many as fit on the subtitle's line

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.documents.build_steps.command_line import wrapped
 from planner.engine.documents.build_steps.migration_tasks import offer_facts
 from planner.engine.documents.change_chapters.folding.procedures import Procedure

@@ -11,12 +11,12 @@ from planner.engine.change_plan.starting_point import with_labels
 from planner.engine.change_plan.states import with_changed_nodes
 from planner.engine.change_plan.upgrade_summary import is_in_place
 from planner.engine.change_plan.work import ExtendVolumes
-from planner.engine.core.added_parts import increase
-from planner.engine.core.baseline import devices, is_client_hardware
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import and_list, gib
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import increase
+from planner.engine.core.running.baseline import devices, is_client_hardware
+from planner.engine.core.text.formatting import and_list, gib
 from planner.engine.documents.build_steps.guesses import ASSUMED_MARK, ASSUMED_NOTE
 from planner.engine.documents.build_steps.hosts import setup_sees_luns
 from planner.engine.documents.change_chapters import team_values as values

@@ -14,14 +14,14 @@ from planner.engine.analysis.connections.port_speeds import port_speed
 from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.analysis.connections.switch_links import switch_links, uplinks
 from planner.engine.analysis.connections.switch_networks import link_networks, uplink_networks
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.derived_values import default_iqn
-from planner.engine.core.formatting import NARROW, WRITE_IN, and_list, gbps, gib, pluralize
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.derived_values import default_iqn
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import ports
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.hardware.host_ports import ports
+from planner.engine.core.hardware.traffic_classes import roce_nics, traffic_classes
 from planner.engine.core.plan import Plan
-from planner.engine.core.traffic_classes import roce_nics, traffic_classes
+from planner.engine.core.text.formatting import NARROW, WRITE_IN, and_list, gbps, gib, pluralize
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.documents.build_steps.plan_terms import BLOCK, jumbo_mtu
 from planner.engine.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
 from planner.engine.documents.chapters.configuration import switch_port_text

@@ -7,9 +7,9 @@ from planner.engine.analysis.connections.storage_paths import array_cables, netw
 from planner.engine.change_plan.live_paths import reached_ports
 from planner.engine.change_plan.model import Task, task_numbers
 from planner.engine.change_plan.work import AddArray, ArrayPortChange, CableArray, RemoveArray
-from planner.engine.core.formatting import and_list
 from planner.engine.core.paths import copy_value, find_item
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.command_line import NO_PROMPT, Code, command
 from planner.engine.documents.build_steps.features import initiators
 from planner.engine.documents.build_steps.joining import reworded

@@ -8,11 +8,11 @@ from typing import Any
 
 from planner.engine.analysis.unnamed_vms import is_unnamed
 from planner.engine.change_plan import change_plan
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import devices
 from planner.engine.core.caching import once_per_plan
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import Names, find_item, find_value, map_parts, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import devices
 from planner.engine.documents.build_steps.command_line import Value, compared, placeholder
 from planner.engine.documents.build_steps.guesses import NETWORK_LABELS, Guess, derived, guess
 from planner.engine.documents.build_steps.vm_data import vm_names

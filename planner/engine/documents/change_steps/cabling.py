@@ -6,13 +6,13 @@ from planner.engine.analysis.connections.cabled_ports import CabledPort, cabled_
 from planner.engine.analysis.connections.fibre_channel_zones import build_fabric_zones
 from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.analysis.network_atc import uses_network_atc
-from planner.engine.core.assumptions import assumed_fields
-from planner.engine.core.formatting import and_list
+from planner.engine.core.editing.assumptions import assumed_fields
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import ports
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.hardware.host_ports import ports
 from planner.engine.core.paths import part_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.documents.build_steps.model import NETWORK_TEAM, Step, once
 from planner.engine.documents.build_steps.plan_terms import jumbo_mtu
 from planner.engine.documents.build_steps.switch_ports import (

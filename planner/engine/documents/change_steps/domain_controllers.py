@@ -5,10 +5,10 @@ from dataclasses import replace
 
 from planner.engine.change_plan.model import ChangePlan
 from planner.engine.change_plan.work import AddDomainController, AddTemporaryController
-from planner.engine.core.formatting import and_list
-from planner.engine.core.name_resolution import dns_servers
+from planner.engine.core.hardware.name_resolution import dns_servers
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.guesses import guess
 from planner.engine.documents.build_steps.model import Step, once
 from planner.engine.documents.build_steps.temporary_controller import add_temporary_controller

@@ -6,7 +6,7 @@ from planner.engine.analysis.capacity.volume_space import NEARLY_FULL_PERCENT
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.change_plan.model import Task
-from planner.engine.core.formatting import gib
+from planner.engine.core.text.formatting import gib
 from planner.engine.documents.acceptance.conditions import (
     needs_storage_maintenance_mode,
 )

@@ -9,10 +9,10 @@ from typing import NamedTuple
 from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.analysis.network_layout.networks import TOTAL_WEIGHT
 from planner.engine.change_plan.work import VisitNode
-from planner.engine.core.formatting import and_list
-from planner.engine.core.host_ports import uses_weights
+from planner.engine.core.hardware.host_ports import uses_weights
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Connection, Plan, at_least
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.address_commands import (
     address_commands,
     frame_size_command,

@@ -5,10 +5,10 @@ from dataclasses import replace
 
 from planner.engine.change_plan.upgrade_methods import teams_to_remove
 from planner.engine.change_plan.work import UpgradeWindows
-from planner.engine.core.formatting import and_list, choice
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import FUNCTIONAL_LEVELS
+from planner.engine.core.dates.lifecycle import FUNCTIONAL_LEVELS
 from planner.engine.core.plan import at_least
+from planner.engine.core.text.formatting import and_list, choice
+from planner.engine.core.text.labels import version_name
 from planner.engine.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.engine.documents.build_steps.command_line import block
 from planner.engine.documents.build_steps.hosts import QUORUM_BUG

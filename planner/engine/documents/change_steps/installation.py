@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.engine.analysis.network_atc import uses_network_atc
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.derived_values import default_iqn
-from planner.engine.core.host_ports import uses_weights
-from planner.engine.core.labels import version_name
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.derived_values import default_iqn
+from planner.engine.core.hardware.host_ports import uses_weights
+from planner.engine.core.hardware.traffic_classes import has_roce
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.traffic_classes import has_roce
+from planner.engine.core.text.labels import version_name
 from planner.engine.documents.build_steps.features import initiators
 from planner.engine.documents.build_steps.guesses import Guess
 from planner.engine.documents.build_steps.hosts import setup_sees_luns

@@ -13,9 +13,9 @@ from planner.engine.change_plan.work import (
     UpdateVmVersions,
     UpgradeWindows,
 )
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import MIN_VM_VERSION
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.workload.vms import MIN_VM_VERSION
 from planner.engine.documents.build_steps.address_steps import host_address_steps
 from planner.engine.documents.build_steps.handover import TRIAL_PERIOD, finish_upgrade
 from planner.engine.documents.build_steps.hyper_v_settings import host_settings

@@ -1,8 +1,8 @@
 """Direct cables between nodes, which have a link only once both nodes have been changed."""
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.host_ports import is_direct
+from planner.engine.core.hardware.host_ports import is_direct
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.change_steps.transition import Transition
 
 

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.engine.change_plan.work import VisitNode
+from planner.engine.core.hardware.traffic_classes import roce_nics
 from planner.engine.core.plan import Plan
-from planner.engine.core.traffic_classes import roce_nics
 from planner.engine.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.engine.documents.build_steps.command_line import command
 from planner.engine.documents.build_steps.model import Step, run

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.engine.core.added_parts import count_gpus
-from planner.engine.core.formatting import TIMES, and_list, gib
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import count_gpus
+from planner.engine.core.text.formatting import TIMES, and_list, gib
 from planner.engine.documents.build_steps.address_steps import new_nic_commands
 from planner.engine.documents.build_steps.model import Step, once, run
 from planner.engine.documents.build_steps.plan_terms import is_2008r2

@@ -5,8 +5,8 @@ from dataclasses import replace
 from math import ceil
 
 from planner.engine.analysis.capacity.storage_pool import pool_space
-from planner.engine.core.formatting import gib
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib
 from planner.engine.documents.build_steps.command_line import Code
 from planner.engine.documents.build_steps.model import Step, as_unit
 from planner.engine.documents.build_steps.repetition import for_each

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 
 from planner.engine.change_plan.work import ChangeSettings, Prepare, VisitNode
-from planner.engine.core.formatting import and_list
+from planner.engine.core.hardware.traffic_classes import has_roce
 from planner.engine.core.plan import Plan
-from planner.engine.core.traffic_classes import has_roce
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.hyper_v_migration import check_vms
 from planner.engine.documents.build_steps.leaving import health_check
 from planner.engine.documents.build_steps.model import Step, run

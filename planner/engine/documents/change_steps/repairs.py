@@ -5,9 +5,9 @@ from typing import NamedTuple
 
 from planner.engine.change_plan import Task, change_plan
 from planner.engine.change_plan.work import Repair
-from planner.engine.core.health import describe_fault, remedy_for
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.health import describe_fault, remedy_for
 from planner.engine.documents.build_steps.model import Step, run
 from planner.engine.documents.build_steps.plan_terms import is_2008r2, uses_mpio
 from planner.engine.documents.build_steps.storage_connections import list_paths

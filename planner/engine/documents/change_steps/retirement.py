@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.failures.volume_state import array_of_volume
 from planner.engine.change_plan.work import RetireCluster
-from planner.engine.core.formatting import and_list, gib, join_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, gib, join_names
 from planner.engine.documents.build_steps.command_line import block, literal
 from planner.engine.documents.build_steps.erasure import erasure_caution
 from planner.engine.documents.build_steps.hyper_v_migration import (

@@ -12,7 +12,7 @@ from planner.engine.change_plan.routines import (
     SetUpBackup,
     SplitStack,
 )
-from planner.engine.core.formatting import storage_size
+from planner.engine.core.text.formatting import storage_size
 from planner.engine.documents.build_steps.backup_copies import install_backup, protect_backups
 from planner.engine.documents.build_steps.leaving import health_check
 from planner.engine.documents.build_steps.model import NETWORK_TEAM, Step, once

@@ -7,10 +7,10 @@ from typing import NamedTuple
 from planner.engine.analysis.connections.multipath import has_paths_without_mpio
 from planner.engine.analysis.connections.storage_paths import paths
 from planner.engine.analysis.failures.volume_state import array_of_volume
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import and_list, pluralize
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import by_key, common
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.documents.build_steps.command_line import NO_PROMPT, Code, literal
 from planner.engine.documents.build_steps.data_values import Entry, entries
 from planner.engine.documents.build_steps.iscsi_sessions import WITHOUT_CHAP, connect_sessions

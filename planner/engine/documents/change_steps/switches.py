@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from planner.engine.analysis.connections.storage_paths import fabric_of
 from planner.engine.analysis.connections.switch_links import switch_links, uplinks
 from planner.engine.change_plan.work import AddSwitch, RemoveSwitch
-from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.documents.build_steps.leaving import health_check
 from planner.engine.documents.build_steps.model import NETWORK_TEAM, Step, once
 from planner.engine.documents.change_steps.transition import RACK, Transition

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.spare_lun import unused_lun
 from planner.engine.change_plan.work import FullValidation, Validate
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.cluster import validation_commands
 from planner.engine.documents.build_steps.command_line import command, placeholder
 from planner.engine.documents.build_steps.guesses import Guess, derived

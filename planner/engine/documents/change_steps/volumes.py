@@ -7,9 +7,9 @@ from functools import partial
 from planner.engine.analysis.resiliency import resiliency_to_build
 from planner.engine.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
 from planner.engine.change_plan.work import AddDrives, AddVolumes, ExtendVolumes
-from planner.engine.core.added_parts import increase
-from planner.engine.core.formatting import and_list, gib
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import increase
+from planner.engine.core.text.formatting import and_list, gib
 from planner.engine.documents.build_steps.command_line import (
     Code,
     Value,

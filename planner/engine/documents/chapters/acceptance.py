@@ -11,10 +11,10 @@ from planner.engine.analysis.failures.components import components_text, with_ki
 from planner.engine.analysis.failures.identical_components import ComponentGroup
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.analysis.fault_domains import fault_domains
-from planner.engine.core.formatting import date
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import date
 from planner.engine.documents.acceptance.conditions import has_csvs
 from planner.engine.documents.acceptance.failure_actions import (
     SWITCH_PRECAUTIONS,

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.labels import version_name
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import version_name
 from planner.engine.documents.chapters import (
     capacity,
     failures,

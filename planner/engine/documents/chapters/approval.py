@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Sequence
 
 from planner.engine.change_plan.build_obstacle import build_obstacle
-from planner.engine.core.baseline import Device
-from planner.engine.core.kept_hosts import kept_hosts, other_nodes
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import Device
+from planner.engine.core.running.kept_hosts import kept_hosts, other_nodes
 from planner.engine.documents.build_steps.name_lists import all_names
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.chapters.configuration import rows_table

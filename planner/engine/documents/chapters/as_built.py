@@ -4,12 +4,12 @@ from dataclasses import replace
 
 from planner.engine import plan_json
 from planner.engine.as_built import NOT_VISIBLE, AsBuilt, Deviation, summary
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import LEVEL_WORDS, and_list, day
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import SIZES, guessed_topics, has_guessed_layout
 from planner.engine.core.plan import Plan
-from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.running.guessed_hardware import SIZES, guessed_topics, has_guessed_layout
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.text.formatting import LEVEL_WORDS, and_list, day
 from planner.engine.documents.confirmed_values import has_assumed_values, remaining_assumptions
 from planner.engine.documents.content.blocks import (
     Block,

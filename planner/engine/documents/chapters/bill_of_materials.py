@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import lower_first
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import lower_first
 from planner.engine.documents.content.blocks import (
     Block,
     Heading,

@@ -3,8 +3,8 @@
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field, replace
 
-from planner.engine.core.formatting import day
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import day
 from planner.engine.documents.build_progress import TaskIndex, all_tasks
 from planner.engine.documents.content.blocks import Block, Column, Text
 from planner.engine.documents.content.document_info import Attempt, DocumentInfo

@@ -4,10 +4,10 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 
 from planner.engine.change_plan import change_plan
+from planner.engine.core.dates.lifecycle import upgrade_obstacle
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.lifecycle import upgrade_obstacle
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, standalone_svg
 from planner.engine.documents.acceptance.rounds import acceptance_rounds
 from planner.engine.documents.build_progress import Task, stage_progress

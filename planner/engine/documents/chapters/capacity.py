@@ -25,7 +25,9 @@ from planner.engine.analysis.capacity.volume_space import (
 )
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.analysis.placement.site_loss import nodes_without_site
-from planner.engine.core.formatting import (
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import (
     format_rounded,
     gib,
     gib_to_tb,
@@ -33,9 +35,7 @@ from planner.engine.core.formatting import (
     pluralize,
     tenths_gib,
 )
-from planner.engine.core.labels import choices
-from planner.engine.core.paths import path
-from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import choices
 from planner.engine.documents.content.blocks import DASH, Column, Table, table
 
 GIB_IN_A_TIB = 1024

@@ -14,8 +14,8 @@ from planner.engine.comparison import (
     new_names,
 )
 from planner.engine.comparison.changed_values import WHOLE_PLAN
-from planner.engine.core.formatting import LEVEL_WORDS, date, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import LEVEL_WORDS, date, pluralize
 from planner.engine.documents.chapters.verdict_reason import verdict_label
 from planner.engine.documents.content.blocks import Block, Column, Table, Text, table
 from planner.engine.documents.content.document_info import DocumentInfo

@@ -7,10 +7,10 @@ from operator import itemgetter
 from typing import Any
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import and_list, gib, whole_gib
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import list_items
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, gib, whole_gib
+from planner.engine.core.text.name_ranges import list_items
 from planner.engine.diagrams.wiring import network_family
 from planner.engine.documents.build_steps.data_file import plan_data
 from planner.engine.documents.content.blocks import Column, Heading, Kind, Table, make_cell

@@ -5,10 +5,10 @@ from dataclasses import dataclass
 
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.build_obstacle import build_obstacle
-from planner.engine.core.client_names import normalize_client_name
-from planner.engine.core.formatting import VERDICT_WORDS, and_list, choice, date
-from planner.engine.core.labels import system_name, version_name
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.client_names import normalize_client_name
+from planner.engine.core.text.formatting import VERDICT_WORDS, and_list, choice, date
+from planner.engine.core.text.labels import system_name, version_name
 from planner.engine.documents.chapters.resilience import capitalize, in_words
 from planner.engine.documents.chapters.verdict_reason import (
     NO_VERDICT,

@@ -1,6 +1,6 @@
 """The table of what is broken in a running cluster, and its numbers in the drawing."""
 
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.diagrams.cluster.options import Pin
 from planner.engine.documents.content.blocks import Heading, Table, TableCell
 from planner.engine.rules import Report

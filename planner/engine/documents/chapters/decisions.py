@@ -14,14 +14,14 @@ from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.preferred_site import TIE, preferred_site
 from planner.engine.analysis.quorum.votes import vote_table
 from planner.engine.analysis.resiliency import RACK_LEVEL
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import and_list, choice, date, gib, pluralize, whole_gib
+from planner.engine.core.dates.lifecycle import SUPPORT, SupportDates, versions_after
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import by_key
-from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
-from planner.engine.core.labels import system_name, version_name
-from planner.engine.core.lifecycle import SUPPORT, SupportDates, versions_after
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.text.formatting import and_list, choice, date, gib, pluralize, whole_gib
+from planner.engine.core.text.labels import system_name, version_name
 from planner.engine.documents.build_steps.plan_terms import uses_storage_replica
 from planner.engine.documents.chapters.license_count import describe_license_count
 from planner.engine.documents.chapters.network_decisions import Decision, network_decisions

@@ -6,11 +6,11 @@ from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.failures.components import with_kind
 from planner.engine.analysis.failures.effects import OUTAGE, UNKNOWN
 from planner.engine.analysis.recovery import recovery_groups
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.acceptance.conditions import (
     has_pool,
     other_nodes,

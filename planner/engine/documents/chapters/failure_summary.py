@@ -36,9 +36,9 @@ from planner.engine.analysis.placement.after_failure import place_after_failure
 from planner.engine.analysis.placement.failure_scenarios import failure_scenarios
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import RESULTS_ON_GUESSES, guessed_hardware
-from planner.engine.core.host_devices import has_local_disk, is_tied
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import RESULTS_ON_GUESSES, guessed_hardware
+from planner.engine.core.workload.host_devices import has_local_disk, is_tied
 from planner.engine.documents.chapters.resilience import (
     capitalize,
     is_redundant,

@@ -12,9 +12,9 @@ from planner.engine.analysis.failures.explanations import LIMITS
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.analysis.placement import place_after_failure, place_all
 from planner.engine.analysis.placement.tolerance import Tolerance, placement_tolerance
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.name_ranges import name_ranges, natural_sorted
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.name_ranges import name_ranges, natural_sorted
 from planner.engine.diagrams.cluster import DrawingOptions
 from planner.engine.documents.chapters.memory import describe_missing_fields
 from planner.engine.documents.chapters.vm_placement import unplaced_vms

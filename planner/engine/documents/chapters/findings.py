@@ -4,8 +4,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import groupby
 
-from planner.engine.core.formatting import LEVEL_WORDS, date
 from planner.engine.core.grouping import by_key
+from planner.engine.core.text.formatting import LEVEL_WORDS, date
 from planner.engine.rules import Finding, Level, Report, Rule
 from planner.engine.schema import AcceptedFinding
 

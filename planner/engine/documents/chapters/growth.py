@@ -4,13 +4,13 @@ import math
 from collections.abc import Callable
 
 from planner.engine.analysis.capacity.growth import ResourceEnd, runway
-from planner.engine.core.derived_values import (
+from planner.engine.core.editing.derived_values import (
     MAX_GROWTH_PERCENT_PER_YEAR,
     YEARS_OF_GROWTH,
     total_growth_percent,
 )
-from planner.engine.core.formatting import format_rounded, gib, pluralize, windows_size
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import format_rounded, gib, pluralize, windows_size
 from planner.engine.documents.content.blocks import Column, Table, Text, table
 
 YEARS = (1, 3, 5)

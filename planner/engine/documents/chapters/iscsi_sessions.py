@@ -5,10 +5,10 @@ from dataclasses import dataclass
 
 from planner.engine.analysis.connections.storage_paths import is_at_partner_site, paths
 from planner.engine.analysis.failures.replicas import standby_arrays
-from planner.engine.core.formatting import and_list, choice, number, pluralize
 from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.standby import dormant_ports
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import dormant_ports
+from planner.engine.core.text.formatting import and_list, choice, number, pluralize
 from planner.engine.documents.build_steps.plan_terms import is_2008r2, uses_storage_replica
 from planner.engine.documents.build_steps.storage_data import lun_arrays, presenting_arrays
 from planner.engine.documents.chapters.configuration import (

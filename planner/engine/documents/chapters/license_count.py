@@ -11,9 +11,9 @@ from planner.engine.analysis.capacity.licenses import (
     max_guests_by_node,
 )
 from planner.engine.analysis.capacity.owned_licenses import is_counted_in_cores
-from planner.engine.core.formatting import TIMES, choice, number, pluralize
 from planner.engine.core.grouping import common
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import TIMES, choice, number, pluralize
 
 
 def describe_license_count(plan: Plan) -> Iterator[str]:

@@ -17,11 +17,11 @@ from planner.engine.analysis.capacity.licenses import (
     licenses,
     survivors_of_site_losses,
 )
-from planner.engine.core.formatting import format_rounded, number, pluralize
-from planner.engine.core.labels import version_name
-from planner.engine.core.name_ranges import group_by_key
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.text.formatting import format_rounded, number, pluralize
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.text.name_ranges import group_by_key
 from planner.engine.documents.content.blocks import Column, Table, table
 
 MAX_LISTED_NODES = 3  # with more nodes, identical ones share a row

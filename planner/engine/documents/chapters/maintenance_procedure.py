@@ -7,10 +7,10 @@ from functools import partial
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.failures.effects import OUTAGE
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import and_list
-from planner.engine.core.hosted_arrays import hosted_arrays
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays
 from planner.engine.core.plan import Plan
-from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.acceptance.conditions import (
     MaintenanceLimit,
     has_pool,

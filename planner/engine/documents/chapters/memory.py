@@ -14,11 +14,11 @@ from planner.engine.analysis.capacity.memory import (
     guest_overhead_gib,
     memory_after_failures,
 )
-from planner.engine.core.formatting import gib, pluralize, tenths_gib
-from planner.engine.core.labels import label
-from planner.engine.core.name_ranges import group_by_key
 from planner.engine.core.plan import Plan
-from planner.engine.core.subject_labels import field_at, subject_label
+from planner.engine.core.text.formatting import gib, pluralize, tenths_gib
+from planner.engine.core.text.labels import label
+from planner.engine.core.text.name_ranges import group_by_key
+from planner.engine.core.text.subject_labels import field_at, subject_label
 from planner.engine.documents.content.blocks import Column, Table, table
 
 MAX_LISTED_NODES = 3  # with more nodes, identical ones share a row

@@ -5,10 +5,10 @@ from typing import NamedTuple
 
 from planner.engine.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNNOTICED
 from planner.engine.analysis.network_atc import has_rdma, typical_node, uses_network_atc
-from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import is_direct, vm_switches
+from planner.engine.core.hardware.host_ports import is_direct, vm_switches
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, gbps
 from planner.engine.documents.build_steps.plan_terms import uses_storage_replica
 from planner.engine.documents.chapters.resilience import (
     capitalize,

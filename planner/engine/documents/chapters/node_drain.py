@@ -10,10 +10,10 @@ from planner.engine.analysis.failures.vm_outcomes import SharedResults
 from planner.engine.analysis.placement.drain import Drain, PatchRound, drain_node
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.placement.placement import place_all
-from planner.engine.core.formatting import format_rounded, gib, number, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.health import fault_heading, faults_preventing_drain
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.health import fault_heading, faults_preventing_drain
+from planner.engine.core.text.formatting import format_rounded, gib, number, pluralize
 from planner.engine.documents.content.blocks import Column, Table, table
 from planner.engine.schema import Node
 

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from functools import partial
 
 from planner.engine.analysis.placement.live_migration import can_live_migrate, migration_networks
-from planner.engine.core.formatting import TIMES, and_list, choice, number, pluralize, yes_no
-from planner.engine.core.labels import system_name
-from planner.engine.core.name_resolution import dns_servers
+from planner.engine.core.hardware.name_resolution import dns_servers
 from planner.engine.core.plan import Plan
-from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.text.formatting import TIMES, and_list, choice, number, pluralize, yes_no
+from planner.engine.core.text.labels import system_name
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
 from planner.engine.documents.chapters.as_built import describe_unread
 from planner.engine.documents.chapters.configuration import (

@@ -4,10 +4,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from planner.engine.change_plan.build_obstacle import build_obstacle
-from planner.engine.core.formatting import and_list
+from planner.engine.core.dates.lifecycle import upgrade_obstacle
 from planner.engine.core.grouping import by_key
-from planner.engine.core.lifecycle import upgrade_obstacle
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.acceptance.conditions import has_pool, runs_at_least
 from planner.engine.documents.build_steps.command_line import wrapped
 from planner.engine.documents.build_steps.data_file import validation_data

@@ -13,15 +13,15 @@ from planner.engine.analysis.placement.processors import processor_mismatches
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.guesses import OpenGuess, open_guesses
 from planner.engine.change_plan.guesses.headroom import with_headroom
-from planner.engine.core.client_names import normalize_client_name
-from planner.engine.core.formatting import and_list
-from planner.engine.core.guessed_hardware import guessed_volumes
-from planner.engine.core.health import describe_health_check, faults_preventing_drain
-from planner.engine.core.host_devices import uses_gpu
-from planner.engine.core.labels import version_name
 from planner.engine.core.plan import Plan
-from planner.engine.core.unread_nodes import unread_nodes
-from planner.engine.core.vm_origins import source_servers
+from planner.engine.core.running.guessed_hardware import guessed_volumes
+from planner.engine.core.running.health import describe_health_check, faults_preventing_drain
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.text.client_names import normalize_client_name
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.host_devices import uses_gpu
+from planner.engine.core.workload.vm_origins import source_servers
 from planner.engine.designer.running_cluster import is_description
 from planner.engine.documents.chapters.acceptance import untested_failures
 from planner.engine.documents.chapters.as_built import unread_warning

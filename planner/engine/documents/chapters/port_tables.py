@@ -8,11 +8,11 @@ from planner.engine.analysis.connections.cabled_ports import cabled_ports
 from planner.engine.analysis.connections.joining_links import CABLES_PER_LINK, omitted_fabric_links
 from planner.engine.analysis.connections.port_numbers import SwitchPort
 from planner.engine.analysis.connections.port_speeds import port_speed, switch_speed
-from planner.engine.core.formatting import WRITE_IN, number
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import name_ranges, natural_sorted
 from planner.engine.core.paths import part_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import WRITE_IN, number
+from planner.engine.core.text.name_ranges import name_ranges, natural_sorted
 from planner.engine.diagrams.wiring import network_family
 from planner.engine.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
 from planner.engine.documents.chapters.configuration import names_text

@@ -4,14 +4,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from planner.engine.analysis.connections.port_numbers import with_port_numbers
 from planner.engine.change_plan import change_plan
-from planner.engine.core.assumptions import assumed_places
-from planner.engine.core.formatting import WRITE_IN, and_list
+from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import WRITE_IN, and_list
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.documents.build_steps.guesses import ASSUMED_NOTE, assumed_mark
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.build_steps.switch_ports import with_guest_vlans

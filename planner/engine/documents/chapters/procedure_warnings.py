@@ -2,8 +2,8 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 
-from planner.engine.core.health import fault_heading, faults_preventing_drain
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.health import fault_heading, faults_preventing_drain
 from planner.engine.documents.acceptance.conditions import maintenance_limit
 from planner.engine.documents.acceptance.vms import MAINTENANCE
 from planner.engine.documents.chapters.procedures import SHUTDOWN

@@ -4,12 +4,12 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.failures.room_conditions import spans_sites
 from planner.engine.analysis.resiliency import resiliency_to_build
-from planner.engine.core.formatting import and_list
-from planner.engine.core.host_ports import is_direct
-from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.hardware.host_ports import is_direct
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import VERSIONS, Plan
-from planner.engine.core.rooms import site_noun
-from planner.engine.core.vms import disks_by_format
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.workload.vms import disks_by_format
 from planner.engine.documents.acceptance.conditions import (
     declines_backup,
     has_cache_drives,

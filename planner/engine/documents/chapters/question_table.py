@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.documents.content.blocks import Callout, Heading, Section, Table, TableCell
 from planner.engine.documents.open_questions import OpenQuestion
 from planner.engine.documents.open_questions.placeholders import IN_COMMANDS

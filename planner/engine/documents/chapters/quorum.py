@@ -13,9 +13,9 @@ from planner.engine.analysis.quorum.fault_tolerance import (
     successive_failures,
 )
 from planner.engine.analysis.quorum.votes import vote_table
-from planner.engine.core.formatting import choice, number, pluralize, version
-from planner.engine.core.name_ranges import group_by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import choice, number, pluralize, version
+from planner.engine.core.text.name_ranges import group_by_key
 from planner.engine.diagrams.svg import render_diagram
 from planner.engine.documents.content.blocks import Column, Figure, Table, TableCell, Text, table
 

@@ -13,11 +13,18 @@ from planner.engine.analysis.recovery import (
     unprotected_dependencies,
     vms_without_group,
 )
-from planner.engine.core.formatting import and_list, join_names, mbps, number, pluralize, whole_gib
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import choices, lower_first
+from planner.engine.core.hardware.rooms import node_sites
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import node_sites
+from planner.engine.core.text.formatting import (
+    and_list,
+    join_names,
+    mbps,
+    number,
+    pluralize,
+    whole_gib,
+)
+from planner.engine.core.text.labels import choices, lower_first
 from planner.engine.documents.content.blocks import Column, Table, table
 
 NOT_SET = "Not set"

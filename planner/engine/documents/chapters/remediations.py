@@ -3,12 +3,12 @@
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from planner.engine.core.formatting import LEVEL_WORDS
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.paths import first_field, is_within, names_in, path
 from planner.engine.core.plan import Plan
-from planner.engine.core.subject_labels import subject_label
+from planner.engine.core.text.formatting import LEVEL_WORDS
+from planner.engine.core.text.name_ranges import natural_sorted
+from planner.engine.core.text.subject_labels import subject_label
 from planner.engine.documents.chapters import findings
 from planner.engine.documents.chapters.as_built import unread_warning
 from planner.engine.documents.chapters.resilience import capitalize

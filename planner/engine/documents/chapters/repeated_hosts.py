@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.kept_hosts.work import ReuseHost
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.documents.build_steps.handover import ACCEPTANCE
 from planner.engine.documents.build_steps.kept_hosts.servers import RELABEL
 from planner.engine.documents.build_steps.model import Step

@@ -7,9 +7,9 @@ from planner.engine.analysis.failures import Component, FailureRow, failure_matr
 from planner.engine.analysis.failures.effects import DEGRADED, OUTAGE, RANKS, UNKNOWN, UNNOTICED
 from planner.engine.analysis.placement.tolerance import Tolerance, placement_tolerance
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import growth_text, percent, pluralize
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import manually_started_vms
+from planner.engine.core.text.formatting import growth_text, percent, pluralize
+from planner.engine.core.workload.vms import manually_started_vms
 
 MAX_YEARS = 20
 NUMBERS = ("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine")

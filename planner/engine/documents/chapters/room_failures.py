@@ -7,9 +7,9 @@ from planner.engine.analysis.failures.components import Component
 from planner.engine.analysis.failures.effects import FAILOVER, RANKS, Outage
 from planner.engine.analysis.failures.room_conditions import route_conditions, survival_conditions
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.guessed_hardware import guessed_hardware
+from planner.engine.core.hardware.rooms import room_routes, rooms_of
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import room_routes, rooms_of
+from planner.engine.core.running.guessed_hardware import guessed_hardware
 
 OUTAGES = {
     Outage.NO_QUORUM: "the cluster loses quorum, and all VMs stop",

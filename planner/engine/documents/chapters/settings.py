@@ -11,10 +11,10 @@ from typing import Any
 from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.analysis.quorum.votes import vote_table
-from planner.engine.core.formatting import and_list, gbps, number, with_unit, yes_no
-from planner.engine.core.labels import choices, field_info
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.text.formatting import and_list, gbps, number, with_unit, yes_no
+from planner.engine.core.text.labels import choices, field_info
 from planner.engine.documents.build_steps.data_file import cluster_limits_smb
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
 from planner.engine.documents.chapters.configuration import (

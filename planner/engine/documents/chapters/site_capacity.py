@@ -9,8 +9,8 @@ from planner.engine.analysis.placement.site_loss import (
     site_losses,
     worst_site_loss,
 )
-from planner.engine.core.formatting import gib, number, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib, number, pluralize
 from planner.engine.documents.content.blocks import Column, Table, table
 
 

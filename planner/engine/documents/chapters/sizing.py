@@ -23,12 +23,12 @@ from planner.engine.analysis.failures.effects import OUTAGE
 from planner.engine.analysis.failures.explanations import LIMITS
 from planner.engine.analysis.placement import place_after_failure
 from planner.engine.analysis.placement.site_loss import SiteLoss, site_losses
-from planner.engine.core.formatting import gib, number, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import abbreviate_names
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
-from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.text.formatting import gib, number, pluralize
+from planner.engine.core.text.name_ranges import abbreviate_names
 from planner.engine.documents.chapters.resilience import (
     capitalize,
     describe_growth,

@@ -12,8 +12,13 @@ from planner.engine.analysis.connections.direct_cables import direct_partners, s
 from planner.engine.analysis.connections.port_speeds import array_speed
 from planner.engine.analysis.connections.storage_paths import array_cables, network_of
 from planner.engine.analysis.resiliency import resiliency_to_build
-from planner.engine.core.assumptions import assumed_places
-from planner.engine.core.formatting import (
+from planner.engine.core.editing.assumptions import assumed_places
+from planner.engine.core.hardware.hosted_arrays import host_of, hosted_arrays, mirror_networks
+from planner.engine.core.hardware.standby import dormant_ports, standby_ports
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import (
     GIB_PER_TIB,
     NARROW,
     and_list,
@@ -23,11 +28,6 @@ from planner.engine.core.formatting import (
     windows_size,
     yes_no,
 )
-from planner.engine.core.hosted_arrays import host_of, hosted_arrays, mirror_networks
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.paths import path
-from planner.engine.core.plan import Plan
-from planner.engine.core.standby import dormant_ports, standby_ports
 from planner.engine.documents.build_steps.guesses import ASSUMED_NOTE, Guess, assumed_mark
 from planner.engine.documents.build_steps.plan_terms import (
     BLOCK,

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.failures.replicas import standby_arrays
-from planner.engine.core.formatting import and_list, choice, number, tb, whole_gib
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, choice, number, tb, whole_gib
 from planner.engine.documents.build_steps.plan_terms import uses_storage_replica
 from planner.engine.documents.build_steps.storage_data import lun_arrays, presenting_arrays
 from planner.engine.documents.chapters import iscsi_sessions, storage, zoning

@@ -29,11 +29,11 @@ from planner.engine.analysis.capacity.volume_space import (
 )
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.analysis.resiliency import RESILIENCY_WORDS
-from planner.engine.core.formatting import TIMES, gib_to_tb, number, percent, whole_gib
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import abbreviate_names
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.text.formatting import TIMES, gib_to_tb, number, percent, whole_gib
+from planner.engine.core.text.name_ranges import abbreviate_names
 from planner.engine.documents.build_steps.beside_cluster import space_shortfalls
 from planner.engine.documents.content.blocks import Block, Column, Table, Text, table
 

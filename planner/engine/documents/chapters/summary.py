@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from planner.engine.analysis.capacity.memory import memory_after_failures
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.analysis.quorum.votes import vote_table
-from planner.engine.core.formatting import and_list, choice, number, pluralize, short_gib
-from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
-from planner.engine.core.labels import system_name
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays, physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, choice, number, pluralize, short_gib
+from planner.engine.core.text.labels import system_name
 from planner.engine.documents.chapters.resilience import node_failure_sentence, proven_spares
 
 

@@ -14,8 +14,8 @@ from planner.engine.analysis.failures.effects import (
 )
 from planner.engine.analysis.failures.row_titles import KINDS
 from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.rooms import rooms_of
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import rooms_of
 from planner.engine.documents.chapters.failure_summary import failure_caveats
 from planner.engine.documents.chapters.resilience import capitalize
 from planner.engine.documents.content.blocks import DASH, Heading, Table, TableCell, Tone

@@ -4,9 +4,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.engine.analysis.failures.effects import OUTAGE
-from planner.engine.core.formatting import LEVEL_WORDS, and_list, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import LEVEL_WORDS, and_list, pluralize
 from planner.engine.documents.chapters.resilience import capitalize, in_words
 from planner.engine.documents.chapters.summary_failures import kinds_causing, name_kinds
 from planner.engine.documents.chapters.verdict_reason import NOT_CERTIFIED, describe_uncertified

@@ -6,13 +6,17 @@ from planner.engine.analysis.capacity.memory import memory_with_nodes_down
 from planner.engine.analysis.failures.effects import DEGRADED, FAILOVER, OUTAGE, UNKNOWN, UNNOTICED
 from planner.engine.analysis.placement.site_loss import site_losses
 from planner.engine.change_plan import change_plan
-from planner.engine.core.formatting import gib
-from planner.engine.core.guessed_hardware import guessed_hardware
-from planner.engine.core.health import faults_preventing_drain, repair_advice, was_found_healthy
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.open_cabling import switch_questions
 from planner.engine.core.plan import Plan
-from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.running.guessed_hardware import guessed_hardware
+from planner.engine.core.running.health import (
+    faults_preventing_drain,
+    repair_advice,
+    was_found_healthy,
+)
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.running.open_cabling import switch_questions
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.text.formatting import gib
 from planner.engine.documents.chapters.approval import erasure_warning
 from planner.engine.documents.chapters.cover import NOT_CHOSEN, cover, describe_questions
 from planner.engine.documents.chapters.resilience import (

@@ -2,9 +2,9 @@
 
 from collections.abc import Callable, Iterator, Sequence
 
-from planner.engine.core.kept_hosts import keeps_name, kept_hosts
-from planner.engine.core.name_ranges import natural_sorted
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import keeps_name, kept_hosts
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.documents.build_steps.name_lists import all_names
 from planner.engine.documents.build_steps.plan_terms import BLOCK, needs_zones
 from planner.engine.documents.chapters.configuration import rows_table

@@ -3,10 +3,10 @@
 from collections.abc import Collection, Iterable, Iterator
 
 from planner.engine.analysis.connections.management_ports import management_ports
-from planner.engine.core.formatting import and_list
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.name_resolution import dns_servers
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.name_resolution import dns_servers
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.plan_terms import hbas_for, is_rolling_upgrade
 from planner.engine.documents.build_steps.storage_data import luns_by_id
 from planner.engine.documents.chapters import storage

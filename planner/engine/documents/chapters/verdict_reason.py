@@ -3,8 +3,8 @@
 from collections import Counter
 from collections.abc import Iterable
 
-from planner.engine.core.formatting import VERDICT_WORDS, and_list, pluralize
-from planner.engine.core.labels import version_name
+from planner.engine.core.text.formatting import VERDICT_WORDS, and_list, pluralize
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules import Finding, Level, Report
 from planner.engine.rules.causes import group_by_cause
 from planner.engine.rules.checks.nodes.certification import components

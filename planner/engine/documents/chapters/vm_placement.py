@@ -8,10 +8,10 @@ from planner.engine.analysis.failures.explanations import LIMITS
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.analysis.placement import Placement, place_after_failure, place_all
 from planner.engine.analysis.placement.model import PARTS_OF_A_GIB, vm_instances
-from planner.engine.core.formatting import gib, number, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_ranges import abbreviate_names, natural_sorted
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib, number, pluralize
+from planner.engine.core.text.name_ranges import abbreviate_names, natural_sorted
 from planner.engine.documents.content.blocks import Column, Table, table
 from planner.engine.schema import Node
 

@@ -6,16 +6,16 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.recovery import duration
 from planner.engine.analysis.unnamed_vms import describe_vms, has_invented_name, unnamed_vms
-from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import and_list, choice, number, pluralize, with_unit
+from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_devices import has_local_disk, local_drives
-from planner.engine.core.host_ports import vm_switches
-from planner.engine.core.name_ranges import abbreviate_names, list_items, natural_sorted
+from planner.engine.core.hardware.host_ports import vm_switches
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import split_by_volume, volumes_of
+from planner.engine.core.text.formatting import and_list, choice, number, pluralize, with_unit
+from planner.engine.core.text.name_ranges import abbreviate_names, list_items, natural_sorted
+from planner.engine.core.workload.host_devices import has_local_disk, local_drives
+from planner.engine.core.workload.vms import split_by_volume, volumes_of
 from planner.engine.documents.build_steps.conversion.tools import fixed_disk_note
 from planner.engine.documents.build_steps.plan_terms import hyper_v_switch_name, is_2008r2
 from planner.engine.documents.build_steps.vm_data import memory_mib, vm_name, vm_names

@@ -19,11 +19,11 @@ from planner.engine.analysis.connections.switch_networks import (
     uplink_networks,
 )
 from planner.engine.analysis.placement.live_migration import can_live_migrate
-from planner.engine.core.formatting import WRITE_IN, and_list, choice, gbps, mbps, ms, number
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import card_text, is_direct, ports
+from planner.engine.core.hardware.host_ports import card_text, is_direct, ports
+from planner.engine.core.hardware.similar_nodes import group_similar_nodes
 from planner.engine.core.plan import Plan
-from planner.engine.core.similar_nodes import group_similar_nodes
+from planner.engine.core.text.formatting import WRITE_IN, and_list, choice, gbps, mbps, ms, number
 from planner.engine.diagrams.host import host_diagram
 from planner.engine.diagrams.legend import WORDS
 from planner.engine.diagrams.svg import (

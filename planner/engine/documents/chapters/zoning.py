@@ -9,9 +9,9 @@ from planner.engine.analysis.connections.fibre_channel_zones import (
     Fabric,
     build_fabric_zones,
 )
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.plan_terms import hbas_for
 from planner.engine.documents.chapters.configuration import rows_table, tidy
 from planner.engine.documents.content.blocks import BLANK, Column, Table, comma_list, table

@@ -17,7 +17,7 @@ from typing import ClassVar, Literal
 
 from django.utils.safestring import SafeString
 
-from planner.engine.core.formatting import UNDECIDED
+from planner.engine.core.text.formatting import UNDECIDED
 from planner.engine.documents.content.steps import AcceptanceTable, StepBlock
 from planner.engine.documents.content.widths import all_words_are_short
 

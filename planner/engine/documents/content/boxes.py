@@ -3,7 +3,7 @@
 import re
 from collections.abc import Sequence
 
-from planner.engine.core.formatting import MONTHS
+from planner.engine.core.text.formatting import MONTHS
 from planner.engine.documents.build_progress import ONCE, Task
 from planner.engine.documents.content.steps import Checkbox
 

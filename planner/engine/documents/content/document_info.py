@@ -14,14 +14,14 @@ from planner.engine.core.branding import (
     check_accent,
     check_logo,
 )
-from planner.engine.core.formatting import date
-from planner.engine.core.paper import DEFAULT_PAPER, PAPERS
-from planner.engine.core.project_dates import (
+from planner.engine.core.dates.project_dates import (
     OfferProgress,
     ProjectDates,
     progress_as_json,
     read_progress,
 )
+from planner.engine.core.paper import DEFAULT_PAPER, PAPERS
+from planner.engine.core.text.formatting import date
 from planner.engine.documents.content.sold import Sold, read_sold
 from planner.engine.rules import pack_version
 from planner.engine.rules.stages import Stage

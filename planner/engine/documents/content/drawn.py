@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from django.utils.safestring import SafeString
 
-from planner.engine.core.formatting import UNDECIDED
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import UNDECIDED
 from planner.engine.diagrams.cluster import Drawing, DrawingOptions, draw_cluster, standalone_svg
 from planner.engine.diagrams.cluster.labels import SPEC
 from planner.engine.diagrams.cluster.options import Pin

@@ -4,10 +4,10 @@ import re
 
 from planner.engine.analysis.capacity.licenses import CORES_IN_A_PACK
 from planner.engine.change_plan import change_plan
-from planner.engine.core.backup import sells_backup, sold_protection
-from planner.engine.core.guest_os import is_desktop, parse_guest_os
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import vms_by_guest
+from planner.engine.core.workload.backup import sells_backup, sold_protection
+from planner.engine.core.workload.guest_os import is_desktop, parse_guest_os
+from planner.engine.core.workload.vms import vms_by_guest
 from planner.engine.documents.deal.interim_licenses import interim_packs
 from planner.engine.documents.deal.software import software_lines
 from planner.engine.offers.bill_of_materials import (

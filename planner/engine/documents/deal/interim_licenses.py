@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.capacity.licenses import CORES_IN_A_PACK
 from planner.engine.change_plan.kept_hosts.interim_licenses import interim_cores, uncovered_peaks
-from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.materials import Material
 

@@ -4,11 +4,11 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.backup import without_backup_vm
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import new_vm_count
+from planner.engine.core.workload.backup import without_backup_vm
+from planner.engine.core.workload.vm_origins import new_vm_count
 from planner.engine.documents.deal import deal, exclusions
 from planner.engine.documents.deal.covers import kinds_of, listed_kind
 from planner.engine.documents.deal.kinds import PARTS, PURCHASES

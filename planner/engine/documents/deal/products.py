@@ -8,8 +8,14 @@ from itertools import zip_longest
 
 from planner.engine.analysis.backup_storage import backup_tb, second_copy_tb
 from planner.engine.analysis.capacity.licenses import MIN_CORES
-from planner.engine.core.formatting import NARROW, and_list, format_rounded, number, storage_size
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import (
+    NARROW,
+    and_list,
+    format_rounded,
+    number,
+    storage_size,
+)
 from planner.engine.documents.deal.kinds import LICENSES, PURCHASES
 from planner.engine.documents.deal.needs import needed_lines
 from planner.engine.documents.deal.recovery_host import RECOVERY_HOST, recovery_host

@@ -13,10 +13,10 @@ from planner.engine.analysis.capacity.licenses import (
 )
 from planner.engine.analysis.recovery import replica_groups, vms_in
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import gib, pluralize, storage_size
-from planner.engine.core.labels import system_name, version_name
 from planner.engine.core.plan import VERSIONS, Plan, at_least
-from planner.engine.core.vms import total_load
+from planner.engine.core.text.formatting import gib, pluralize, storage_size
+from planner.engine.core.text.labels import system_name, version_name
+from planner.engine.core.workload.vms import total_load
 from planner.engine.documents.deal.software import license_version
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.licenses import SMALL_PACK

@@ -5,11 +5,11 @@ from math import ceil
 
 from planner.engine.analysis.capacity.license_versions import newest_license_version
 from planner.engine.analysis.capacity.licenses import CORES_IN_A_PACK
-from planner.engine.core.formatting import join_names, pluralize
-from planner.engine.core.labels import version_name
 from planner.engine.core.plan import VERSIONS, Plan
-from planner.engine.core.software import sold_software
-from planner.engine.core.vms import vm_by_name
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.software import sold_software
+from planner.engine.core.workload.vms import vm_by_name
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.offers.licenses import SMALL_PACK
 from planner.engine.offers.materials import Material

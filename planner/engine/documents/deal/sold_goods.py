@@ -3,10 +3,10 @@
 from collections.abc import Collection, Iterator, Sequence
 from math import ceil
 
-from planner.engine.core.formatting import TIMES, and_list, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import lower_first
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import TIMES, and_list, pluralize
+from planner.engine.core.text.labels import lower_first
 from planner.engine.documents.content.sold import Sold, SoldLine
 from planner.engine.documents.deal.covers import kinds_of, listed_kind
 from planner.engine.documents.deal.kinds import ITEMIZED, PURCHASES, SHARED, WORK

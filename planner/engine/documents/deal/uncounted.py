@@ -4,10 +4,10 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.connections.file_servers import needs_lan_connection
 from planner.engine.analysis.connections.management_ports import management_ports
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import and_list, pluralize
-from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays, physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.documents.content.sold import Sold
 from planner.engine.documents.deal import deal
 from planner.engine.offers.pieces import pieces

@@ -14,7 +14,7 @@ from planner.engine.analysis.connections.direct_cables import direct_partners, s
 from planner.engine.analysis.connections.racks import Device, height_of, racks
 from planner.engine.analysis.connections.subnets import network_with
 from planner.engine.analysis.placement.model import instance_names
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
 from planner.engine.documents.build_steps.plan_terms import interface_alias
 from planner.engine.documents.build_steps.switch_ports import port_networks

@@ -7,7 +7,6 @@ from typing import NamedTuple
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.guesses import Fact, OpenGuess, open_guesses
 from planner.engine.change_plan.guesses.headroom import unfitting_guesses
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import (
     field_path,
@@ -20,9 +19,10 @@ from planner.engine.core.paths import (
     pattern_of,
 )
 from planner.engine.core.plan import Plan
-from planner.engine.core.question_sentences import question_sentence
-from planner.engine.core.subject_labels import field_at
-from planner.engine.core.unread_nodes import unread_nodes
+from planner.engine.core.running.unread_nodes import unread_nodes
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.question_sentences import question_sentence
+from planner.engine.core.text.subject_labels import field_at
 from planner.engine.documents.build_steps.beside_cluster import printed_plan
 from planner.engine.documents.open_questions.array_support import (
     ARRAY_SUPPORT,

@@ -1,11 +1,11 @@
 """The consultant's question whether the vendor of a new array supports the design."""
 
 from planner.engine.analysis.connections.storage_paths import has_direct_cables
-from planner.engine.core.baseline import is_in_place
-from planner.engine.core.formatting import and_list
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import is_in_place
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.open_questions.missing_text import Place
 from planner.engine.offers.array_materials import describe_ports, far_ends
 from planner.engine.schema import StorageArray

@@ -2,14 +2,14 @@
 
 from collections.abc import Iterable
 
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import label, lower_first
-from planner.engine.core.like_parts import like_subjects
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.hardware.like_parts import like_subjects
 from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
-from planner.engine.core.subject_labels import field_at, subject_label
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import label, lower_first
+from planner.engine.core.text.name_ranges import natural_sorted
+from planner.engine.core.text.subject_labels import field_at, subject_label
 from planner.engine.documents.prerequisites.model import names_in_sentence
 
 Place = tuple[str, str]  # an object's path and one of its fields

@@ -7,15 +7,15 @@ from dataclasses import replace
 
 from planner.engine.change_plan.guesses import FACT_BY_KEY, Fact, OpenGuess, open_guesses
 from planner.engine.change_plan.guesses.situation import Situation, situation_of
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.baseline import devices
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names, pluralize, whole_gib
-from planner.engine.core.guessed_hardware import has_guessed_feeds
-from planner.engine.core.name_ranges import list_items
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import parts_at
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import total_load
+from planner.engine.core.running.baseline import devices
+from planner.engine.core.running.guessed_hardware import has_guessed_feeds
+from planner.engine.core.text.formatting import join_names, pluralize, whole_gib
+from planner.engine.core.text.name_ranges import list_items
+from planner.engine.core.workload.vms import total_load
 from planner.engine.designer.stages.networks import DOMAIN
 from planner.engine.designer.topic_values import subnet_ranges
 

@@ -4,8 +4,8 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 from planner.engine.analysis.failures.prerequisites import failure_prerequisites
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.prerequisites.assumed import assumed_statements
 from planner.engine.documents.prerequisites.client import client, order

@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.failures.phrases import names_text
-from planner.engine.core.assumptions import assumed_fields, assumed_places
-from planner.engine.core.formatting import and_list
+from planner.engine.core.editing.assumptions import assumed_fields, assumed_places
 from planner.engine.core.grouping import common
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.labels import version_name
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import version_name
 from planner.engine.documents.acceptance.conditions import uncabled_file_servers
 from planner.engine.documents.chapters.resilience import in_words
 from planner.engine.documents.prerequisites.model import Owner

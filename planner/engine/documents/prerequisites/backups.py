@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 from planner.engine.change_plan import dated_tasks
-from planner.engine.core.backup import sells_backup
-from planner.engine.core.formatting import date, join_names
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
+from planner.engine.core.text.formatting import date, join_names
+from planner.engine.core.workload.backup import sells_backup
 from planner.engine.documents.acceptance.conditions import declines_backup
 from planner.engine.documents.build_steps.conversion.tools import rehearsed_waves
 from planner.engine.documents.prerequisites.model import Prerequisite, ask_for, during_build, need

@@ -4,13 +4,13 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.analysis.recovery import replica_groups
-from planner.engine.core.formatting import and_list, number, pluralize
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.labels import system_name, version_name
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.project_dates import ProjectDates
-from planner.engine.core.vm_origins import new_vm_count, source_servers
-from planner.engine.core.vms import total_load
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list, number, pluralize
+from planner.engine.core.text.labels import system_name, version_name
+from planner.engine.core.workload.vm_origins import new_vm_count, source_servers
+from planner.engine.core.workload.vms import total_load
 from planner.engine.documents.acceptance.conditions import is_declined
 from planner.engine.documents.build_steps.plan_terms import has_server_core, is_rolling_upgrade
 from planner.engine.documents.prerequisites.backups import backup_system, rehearsals

@@ -5,15 +5,15 @@ from collections.abc import Iterator
 from planner.engine.analysis.failures.phrases import by_number
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.domain_outages import first_domain_outage
-from planner.engine.core.formatting import and_list
-from planner.engine.core.guest_os import WINDOWS_2019
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.name_resolution import uses_hosts_files
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.name_resolution import uses_hosts_files
+from planner.engine.core.hardware.rooms import node_sites, site_noun
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import node_sites, site_noun
-from planner.engine.core.vm_origins import source_servers
-from planner.engine.core.vms import vms_by_guest_system
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.workload.guest_os import WINDOWS_2019
+from planner.engine.core.workload.vm_origins import source_servers
+from planner.engine.core.workload.vms import vms_by_guest_system
 from planner.engine.documents.acceptance.conditions import has_cno
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.prerequisites.model import (

@@ -4,8 +4,8 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Literal
 
-from planner.engine.core.formatting import join_names
-from planner.engine.core.name_ranges import list_items, name_ranges
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.name_ranges import list_items, name_ranges
 from planner.engine.documents.content.blocks import BLANK, DASH
 
 Owner = Literal["network", "storage", "directory", "facilities", "order", "client"]

@@ -14,15 +14,15 @@ from planner.engine.analysis.connections.switch_networks import (
     network_nics,
 )
 from planner.engine.analysis.failures.phrases import by_number
-from planner.engine.core.baseline import renamed_baseline
-from planner.engine.core.formatting import and_list, number, pluralize, with_unit
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import is_direct, point_to_point_networks
-from planner.engine.core.hosted_arrays import physical_arrays
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.hardware.host_ports import is_direct, point_to_point_networks
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.rooms import has_like_rooms
+from planner.engine.core.hardware.traffic_classes import switched_roce_nics, traffic_classes_text
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import has_like_rooms
-from planner.engine.core.traffic_classes import switched_roce_nics, traffic_classes_text
+from planner.engine.core.running.baseline import renamed_baseline
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list, number, pluralize, with_unit
 from planner.engine.documents.build_steps.connections import storage_on
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.build_steps.switch_ports import (

@@ -7,7 +7,7 @@ from ipaddress import ip_address
 
 from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vm_origins import has_only_physical
+from planner.engine.core.workload.vm_origins import has_only_physical
 from planner.engine.documents.build_steps.plan_terms import (
     has_server_core,
     uses_iwarp,

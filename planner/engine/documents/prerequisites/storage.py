@@ -4,15 +4,15 @@ from collections.abc import Iterable, Iterator
 
 from planner.engine.analysis.connections.file_servers import needs_lan_connection, port_networks
 from planner.engine.analysis.failures.phrases import by_number
-from planner.engine.core.baseline import existing_device
-from planner.engine.core.formatting import and_list, number, pluralize, with_unit
 from planner.engine.core.grouping import by_key
-from planner.engine.core.hardware import model_name
-from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.hardware.rooms import mirror_array, primary_arrays, room_routes
+from planner.engine.core.hardware.traffic_classes import has_roce
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import mirror_array, primary_arrays, room_routes
-from planner.engine.core.traffic_classes import has_roce
+from planner.engine.core.running.baseline import existing_device
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list, number, pluralize, with_unit
 from planner.engine.documents.acceptance.conditions import uncabled_file_servers
 from planner.engine.documents.build_steps.beside_cluster import kept_shares
 from planner.engine.documents.build_steps.plan_terms import (

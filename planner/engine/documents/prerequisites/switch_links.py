@@ -15,11 +15,11 @@ from planner.engine.analysis.connections.switch_networks import (
     uplinked,
     uses_uplinks,
 )
-from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.rooms import switch_twins
+from planner.engine.core.hardware.traffic_classes import ROCE
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import switch_twins
-from planner.engine.core.traffic_classes import ROCE
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.documents.build_steps.plan_terms import jumbo_mtu
 from planner.engine.documents.build_steps.switch_ports import trunk_text
 from planner.engine.documents.prerequisites.model import (

@@ -7,9 +7,9 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.change_plan.new_cluster.from_hosts import build_minutes
 from planner.engine.change_plan.work import BUILD_KINDS
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import total_load
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.workload.vms import total_load
 from planner.engine.documents.proposal.change_days import (
     HANDOVER_DAYS,
     suggested_days,

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from planner.engine.analysis.capacity.processors import processors_with_nodes_down
-from planner.engine.core.formatting import number
+from planner.engine.core.text.formatting import number
 from planner.engine.documents.proposal.facts import Facts
 from planner.engine.documents.proposal.proposal import Proposal
 

@@ -8,10 +8,10 @@ from typing import Literal, NamedTuple
 from planner.engine.analysis.connections.storage_speed import storage_gbps
 from planner.engine.analysis.failures.effects import OUTAGE
 from planner.engine.change_plan.remaining_findings import after_work
-from planner.engine.core.baseline import is_client_hardware
-from planner.engine.core.health import KINDS
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import is_client_hardware
+from planner.engine.core.running.health import KINDS
 from planner.engine.documents.proposal.change_scope import Measure, measures
 from planner.engine.documents.proposal.facts import UNMET_REQUIREMENT_RULE, Facts
 from planner.engine.documents.proposal.failures import Outcome, Subject, outcomes_of

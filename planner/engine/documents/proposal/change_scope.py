@@ -6,12 +6,17 @@ from enum import Enum, auto
 
 from planner.engine.analysis.connections.multipath import has_paths_without_mpio
 from planner.engine.analysis.new_replicas import newly_replicated
-from planner.engine.core.backup import sells_backup
-from planner.engine.core.baseline import devices, existing_device, renamed_baseline, retired_devices
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.host_ports import ports
-from planner.engine.core.lifecycle import versions_after
+from planner.engine.core.dates.lifecycle import versions_after
+from planner.engine.core.hardware.host_ports import ports
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import (
+    devices,
+    existing_device,
+    renamed_baseline,
+    retired_devices,
+)
+from planner.engine.core.workload.backup import sells_backup
 from planner.engine.offers.pieces import hardware
 from planner.engine.schema import Node, StorageArray, Switch
 

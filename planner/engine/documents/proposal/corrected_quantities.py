@@ -3,8 +3,8 @@
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
-from planner.engine.core.formatting import number
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import number
 from planner.engine.documents.proposal.english.words import quantity
 from planner.engine.offers.same_product import counted_as_sold
 from planner.engine.offers.schema import DESIGN, Offer, Piece, SidePurchase

@@ -7,9 +7,14 @@ from dataclasses import dataclass, replace
 from planner.engine.change_plan import ChangePlan, ProjectDates, change_plan, dated_clusters
 from planner.engine.change_plan.deadlines import MissedDeadline, missed_deadlines
 from planner.engine.change_plan.work import Kind
+from planner.engine.core.dates.project_dates import (
+    OfferProgress,
+    OptionProgress,
+    RecordedWork,
+    Underway,
+)
+from planner.engine.core.dates.working_days import WorkingDays, working_days
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import OfferProgress, OptionProgress, RecordedWork, Underway
-from planner.engine.core.working_days import WorkingDays, working_days
 from planner.engine.documents.installers import Team, client_devices
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.clusters import clusters_of

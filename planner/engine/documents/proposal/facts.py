@@ -15,12 +15,12 @@ from planner.engine.analysis.placement import place_all
 from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.analysis.placement.processors import processor_mismatches
 from planner.engine.analysis.placement.site_loss import SiteLoss, worst_site_loss
-from planner.engine.core.assumptions import assumed_places, has_assumed_growth
-from planner.engine.core.guessed_hardware import SIZES, Topic, guessed_topics
-from planner.engine.core.lifecycle import SUPPORT, versions_after
+from planner.engine.core.dates.lifecycle import SUPPORT, versions_after
+from planner.engine.core.editing.assumptions import assumed_places, has_assumed_growth
 from planner.engine.core.paths import path
 from planner.engine.core.plan import VERSIONS, Plan
-from planner.engine.core.vms import disks_by_volume, total_load
+from planner.engine.core.running.guessed_hardware import SIZES, Topic, guessed_topics
+from planner.engine.core.workload.vms import disks_by_volume, total_load
 from planner.engine.documents.acceptance.test_cases import choose_failover_tests
 from planner.engine.documents.proposal.failure_lines import (
     FailureLine,

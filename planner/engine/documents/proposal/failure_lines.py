@@ -13,13 +13,13 @@ from planner.engine.analysis.failures.effects import (
 from planner.engine.analysis.failures.replicas import serving_arrays
 from planner.engine.analysis.placement.after_failure import place_after_failure
 from planner.engine.analysis.placement.tolerance import placement_tolerance
-from planner.engine.core.assumptions import assumed_places
 from planner.engine.core.caching import once_per_plan
+from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import assumes_client_feeds
-from planner.engine.core.hosted_arrays import is_hosted
+from planner.engine.core.hardware.hosted_arrays import is_hosted
+from planner.engine.core.hardware.rooms import room_routes
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import room_routes
+from planner.engine.core.running.guessed_hardware import assumes_client_feeds
 from planner.engine.documents.proposal.failures import (
     LOCATIONS,
     FailureCase,

@@ -30,17 +30,17 @@ from planner.engine.analysis.quorum.timeline import QuorumComponent, simulate_ev
 from planner.engine.analysis.replica_gaps import takeover_gaps
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import (
+from planner.engine.core.hardware.hosted_arrays import is_hosted
+from planner.engine.core.hardware.rooms import room_routes, rooms_of
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import (
     SERVER_SIZES,
     Topic,
     guessed_topics,
     has_guessed_controllers,
     has_guessed_feeds,
 )
-from planner.engine.core.hosted_arrays import is_hosted
-from planner.engine.core.ownership import with_ownership
-from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import room_routes, rooms_of
+from planner.engine.core.running.ownership import with_ownership
 from planner.engine.offers.pieces import has_pool
 from planner.engine.schema import StorageArray
 

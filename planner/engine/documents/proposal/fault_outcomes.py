@@ -6,9 +6,9 @@ from typing import get_args
 from planner.engine.change_plan import Task, change_plan
 from planner.engine.change_plan.work import Repair
 from planner.engine.core.grouping import by_key
-from planner.engine.core.health import current_faults, is_minor
-from planner.engine.core.lasting_faults import subject_after
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.health import current_faults, is_minor
+from planner.engine.core.running.lasting_faults import subject_after
 from planner.engine.offers.published import FaultOutcome
 from planner.engine.schema import Observation
 

@@ -18,11 +18,11 @@ from planner.engine.analysis.placement.placement import place_all
 from planner.engine.analysis.placement.site_loss import worst_site_loss
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.guessed_hardware import (
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import (
     SERVER_SIZES,
     guessed_topics,
 )
-from planner.engine.core.plan import Plan
 from planner.engine.documents.proposal.failures import (
     failure_in_maintenance,
     server_outcome,

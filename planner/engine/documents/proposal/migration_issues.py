@@ -8,8 +8,8 @@ from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.change_plan.new_cluster.host_moves import host_moves
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guest_os import parse_guest_os
 from planner.engine.core.plan import Plan
+from planner.engine.core.workload.guest_os import parse_guest_os
 from planner.engine.offers.clusters import clusters_of
 from planner.engine.rules.checks.vms.guest_systems import is_unlisted_linux
 from planner.engine.vm_moves.obstacles import ASK, OBSTACLES, WORK_FIRST, Obstacle, ObstacleLevel

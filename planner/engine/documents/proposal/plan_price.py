@@ -8,8 +8,8 @@ from decimal import Decimal
 from typing import Any
 
 from planner.engine.core.faults import ArgumentError
-from planner.engine.core.money import MAX_CENTS
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.money import MAX_CENTS
 from planner.engine.documents.proposal.hardware_prices import plan_prices
 from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.offers import prices

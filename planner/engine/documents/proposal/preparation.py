@@ -13,14 +13,14 @@ from planner.engine.analysis.capacity.guessed_demands import (
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.change_plan.model import task_numbers
-from planner.engine.core.added_parts import count_gpus
-from planner.engine.core.baseline import renamed_baseline
 from planner.engine.core.branding import readable_colour
-from planner.engine.core.formatting import and_list, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.ownership import as_today, with_ownership
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import count_gpus
+from planner.engine.core.running.baseline import renamed_baseline
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.running.ownership import as_today, with_ownership
+from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.documents.content.document import ACCENT, Document
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.deal.kinds import PURCHASES

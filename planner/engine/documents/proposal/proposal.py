@@ -6,10 +6,10 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from planner.engine.analysis.requirements import Answer, AnsweredRequirement
-from planner.engine.core.lifecycle import SUPPORT
+from planner.engine.core.dates.lifecycle import SUPPORT
+from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan
-from planner.engine.core.project_dates import ProjectDates
-from planner.engine.core.shared_requirements import with_own_evidence
+from planner.engine.core.workload.shared_requirements import with_own_evidence
 from planner.engine.documents.proposal.build_days import with_current_estimate
 from planner.engine.documents.proposal.change_days import (
     suggested_phases,

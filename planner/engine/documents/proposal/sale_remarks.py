@@ -3,7 +3,9 @@
 import re
 from collections.abc import Iterator
 
-from planner.engine.core.backup import (
+from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.workload.backup import (
     Protection,
     backup_vm,
     may_sell_backup,
@@ -11,8 +13,6 @@ from planner.engine.core.backup import (
     sells_backup,
     sold_protection,
 )
-from planner.engine.core.formatting import and_list
-from planner.engine.core.plan import Plan
 from planner.engine.documents.deal.covers import listed_kind
 from planner.engine.documents.deal.kinds import PURCHASES, SOFTWARE
 from planner.engine.documents.deal.needs import needed_lines

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from planner.engine.change_plan.task import task_numbers
-from planner.engine.core.formatting import date, number
 from planner.engine.core.grouping import by_key
+from planner.engine.core.text.formatting import date, number
 from planner.engine.documents.proposal.dated_work import (
     ClusterWork,
     OptionWork,

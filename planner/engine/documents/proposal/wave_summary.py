@@ -6,9 +6,9 @@ from dataclasses import replace
 
 from planner.engine.change_plan import Task
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.core.formatting import hours
-from planner.engine.core.name_ranges import abbreviate_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import hours
+from planner.engine.core.text.name_ranges import abbreviate_names
 from planner.engine.documents.proposal.dated_work import ClusterWork, OptionWork
 from planner.engine.documents.proposal.migration_issues import migration_issues
 from planner.engine.offers.schema import Migration, MoveWave, Offer

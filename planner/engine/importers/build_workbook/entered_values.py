@@ -10,9 +10,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
-from planner.engine.core.labels import choices
 from planner.engine.core.paths import Position, owner_class
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import choices
 from planner.engine.importers.build_workbook.about_sheet import ABOUT, stated_label_pattern
 from planner.engine.importers.build_workbook.layout import (
     Cell,

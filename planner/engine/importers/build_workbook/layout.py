@@ -5,8 +5,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from planner.engine.core.formatting import plain_text
 from planner.engine.core.paths import Position
+from planner.engine.core.text.formatting import plain_text
 from planner.engine.importers.columns import LONGEST
 
 

@@ -4,12 +4,12 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import Any, get_args
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.labels import choices, field_info
 from planner.engine.core.paths import Position, owner_class, part_at, replace_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import list_of, ref_of
 from planner.engine.core.structure import field_annotations
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import choices, field_info
 from planner.engine.importers.build_workbook.layout import comparable_text
 from planner.engine.importers.column_headers import matching_option
 from planner.engine.importers.dates import read_date

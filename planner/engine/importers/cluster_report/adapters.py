@@ -4,8 +4,8 @@ import re
 from collections import defaultdict
 from typing import Any, NamedTuple
 
-from planner.engine.core.formatting import join_names
 from planner.engine.core.paths import path
+from planner.engine.core.text.formatting import join_names
 from planner.engine.importers.cluster_report.nics import driver_property, virtual_adapter
 from planner.engine.importers.cluster_report.platform import cluster_addresses, network_of
 from planner.engine.importers.cluster_report.reading import (

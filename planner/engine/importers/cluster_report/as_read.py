@@ -6,10 +6,10 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from planner.engine import plan_json
-from planner.engine.core.ownership import as_today
 from planner.engine.core.paths import Position, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults
+from planner.engine.core.running.ownership import as_today
 from planner.engine.importers.cluster_report.adapters import read_interfaces
 from planner.engine.importers.cluster_report.hbas import read_hbas
 from planner.engine.importers.cluster_report.health.cluster import check_cluster

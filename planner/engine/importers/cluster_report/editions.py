@@ -2,9 +2,9 @@
 
 import re
 
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import path
+from planner.engine.core.text.formatting import join_names
 from planner.engine.importers.cluster_report.reading import Reading, RemarkKind
 
 EDITIONS = {

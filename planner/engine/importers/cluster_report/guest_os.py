@@ -1,6 +1,6 @@
 """Reads the operating system that a VM reports to its host."""
 
-from planner.engine.core.guest_os import WINDOWS_10, WINDOWS_11, is_linux, parse_guest_os
+from planner.engine.core.workload.guest_os import WINDOWS_10, WINDOWS_11, is_linux, parse_guest_os
 from planner.engine.importers.cluster_report.reading import Part, Reading
 from planner.engine.importers.cluster_report.report import Values
 

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import Any
 
-from planner.engine.core.traffic_classes import (
+from planner.engine.core.hardware.traffic_classes import (
     HEARTBEAT_PERCENTS,
     HEARTBEAT_PRIORITY,
     ROCE,

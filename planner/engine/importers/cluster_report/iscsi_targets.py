@@ -8,7 +8,7 @@ import re
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from planner.engine.core.formatting import join_names
+from planner.engine.core.text.formatting import join_names
 from planner.engine.importers.cluster_report.platform import network_of
 from planner.engine.importers.cluster_report.reading import Part, Reading, free_name
 from planner.engine.importers.cluster_report.report import Answers, Values

@@ -2,9 +2,9 @@
 
 import re
 
-from planner.engine.core.known_hardware.adapters import may_be_same_adapter
-from planner.engine.core.known_hardware.processors import find_processor
-from planner.engine.core.known_hardware.servers import find_server
+from planner.engine.core.hardware.known_hardware.adapters import may_be_same_adapter
+from planner.engine.core.hardware.known_hardware.processors import find_processor
+from planner.engine.core.hardware.known_hardware.servers import find_server
 
 # What firmware reports if the vendor has not entered a name.
 PLACEHOLDER = re.compile(

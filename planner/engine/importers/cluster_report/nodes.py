@@ -4,8 +4,8 @@ from collections import Counter
 from typing import NamedTuple
 
 from planner.engine.analysis.capacity.storage_pool import pool_drives
-from planner.engine.core.formatting import choice
 from planner.engine.core.paths import path
+from planner.engine.core.text.formatting import choice
 from planner.engine.importers.cluster_report.health.pool import check_drives, is_retired
 from planner.engine.importers.cluster_report.model_names import (
     firmware_text,

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 
 from planner.engine import schema
-from planner.engine.core.formatting import date, join_names, short_gib, value_text
-from planner.engine.core.labels import field_info
 from planner.engine.core.paths import names_in
+from planner.engine.core.text.formatting import date, join_names, short_gib, value_text
+from planner.engine.core.text.labels import field_info
 from planner.engine.importers.cluster_report.adapters import listed_addresses
 from planner.engine.importers.cluster_report.health.states import NODE_DOWN, nodes_in_state
 from planner.engine.importers.cluster_report.reading import GIB, Reading, RemarkKind, UnevenValue

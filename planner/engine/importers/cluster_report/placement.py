@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import islice
 
-from planner.engine.core.formatting import join_names
+from planner.engine.core.text.formatting import join_names
 from planner.engine.importers.cluster_report.reading import Part, Reading, RemarkKind, identifier
 from planner.engine.importers.cluster_report.report import Values
 

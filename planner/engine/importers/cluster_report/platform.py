@@ -4,7 +4,7 @@ import ipaddress
 import statistics
 from collections.abc import Mapping
 
-from planner.engine.core.lifecycle import FUNCTIONAL_LEVELS
+from planner.engine.core.dates.lifecycle import FUNCTIONAL_LEVELS
 from planner.engine.core.paths import path
 from planner.engine.core.plan import VERSIONS
 from planner.engine.importers.cluster_report.editions import editions_by_node

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from planner.engine.core.vms import additional_volumes
+from planner.engine.core.workload.vms import additional_volumes
 from planner.engine.importers.cluster_report.reading import Part
 from planner.engine.plan_json import part_from_document
 from planner.engine.schema import Vm

@@ -5,9 +5,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
-from planner.engine.core.formatting import join_names
-from planner.engine.core.host_devices import local_disk_device
 from planner.engine.core.paths import path
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.host_devices import local_disk_device
 from planner.engine.importers.cluster_report.adapters import vlan_of
 from planner.engine.importers.cluster_report.disk_paths import is_local, raw_disk, volume_of_path
 from planner.engine.importers.cluster_report.placement import (

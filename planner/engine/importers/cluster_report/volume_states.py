@@ -4,8 +4,8 @@ import re
 from collections.abc import Mapping
 
 from planner.engine.analysis.capacity.volume_space import NEARLY_FULL_PERCENT
-from planner.engine.core.formatting import join_names, short_gib
 from planner.engine.core.paths import path
+from planner.engine.core.text.formatting import join_names, short_gib
 from planner.engine.importers.cluster_report.health.states import RESOURCE_OFFLINE, report_state
 from planner.engine.importers.cluster_report.platform import resources
 from planner.engine.importers.cluster_report.reading import GIB, Reading, RemarkKind

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from planner.engine.core.formatting import number
-from planner.engine.core.host_ports import vm_switches
+from planner.engine.core.hardware.host_ports import vm_switches
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import number
 from planner.engine.importers.vms.inventory import SourceDisk, SourceNic, SourceVm
 from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.schema import Vm, VmDisk, VmNic

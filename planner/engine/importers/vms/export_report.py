@@ -7,8 +7,8 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import asdict
 from typing import Any
 
-from planner.engine.core.amounts import NOTHING, UNKNOWN
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.amounts import NOTHING, UNKNOWN
+from planner.engine.core.text.formatting import and_list
 from planner.engine.importers.columns import SourceTable, int_at, text_at, texts_of
 from planner.engine.importers.import_report import UsedColumn, column_name
 

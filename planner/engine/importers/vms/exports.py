@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from planner.engine import sandbox
-from planner.engine.core.formatting import join_names
+from planner.engine.core.text.formatting import join_names
 from planner.engine.importers import error_messages
 from planner.engine.importers.columns import SourceTable, text_at
 from planner.engine.importers.left_out import IS_NAMELESS, hidden_rows_note

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from enum import IntEnum
 
-from planner.engine.core.computer_names import computer_name
+from planner.engine.core.text.computer_names import computer_name
 from planner.engine.importers.column_headers import plain_header
 from planner.engine.importers.columns import SourceTable, text_at, texts_of
 from planner.engine.importers.vms import plain_list

@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
-from planner.engine.core.amounts import possible_values
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.units import conversion_factor
+from planner.engine.core.text.amounts import possible_values
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.units import conversion_factor
 from planner.engine.importers.column_headers import split_unit
 from planner.engine.importers.columns import (
     ColumnIndex,

@@ -4,9 +4,9 @@ import math
 import re
 from collections.abc import Callable
 
-from planner.engine.core.amounts import possible_values
-from planner.engine.core.formatting import and_list
-from planner.engine.core.units import conversion_factor
+from planner.engine.core.text.amounts import possible_values
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.units import conversion_factor
 from planner.engine.importers.column_headers import plain_header, read_headers, split_words
 from planner.engine.importers.columns import Row, amount_at
 from planner.engine.importers.import_report import column_name

@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from planner.engine.core.labels import choices
+from planner.engine.core.text.labels import choices
 from planner.engine.former_wording.grid_labels import FORMER_LABELS
 from planner.engine.importers.column_headers import NO, YES, plain_header
 from planner.engine.importers.known_headers import OTHER_LABELS

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from itertools import chain, islice
 from typing import Any
 
-from planner.engine.core.amounts import (
+from planner.engine.core.text.amounts import (
     DISKS,
     ESTIMATE,
     MEMORY,
@@ -20,7 +20,7 @@ from planner.engine.core.amounts import (
     possible_values,
     unambiguous_text,
 )
-from planner.engine.core.units import conversion_factor
+from planner.engine.core.text.units import conversion_factor
 from planner.engine.importers.column_headers import ColumnHeader
 from planner.engine.importers.columns import Row, SourceTable, amount_at, text_at, texts_of
 from planner.engine.importers.import_report import ImportReport, UsedColumn, column_name

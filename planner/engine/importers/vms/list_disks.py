@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from pathlib import PureWindowsPath
 from typing import Any
 
-from planner.engine.core.amounts import NOTHING, UNKNOWN
+from planner.engine.core.text.amounts import NOTHING, UNKNOWN
 from planner.engine.importers.column_headers import SUM, split_words
 from planner.engine.importers.columns import Row, amount_at, text_at
 from planner.engine.importers.vms import platform_values

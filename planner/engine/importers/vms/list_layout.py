@@ -6,8 +6,8 @@ from collections import defaultdict
 from collections.abc import Container, Iterable, Sequence
 from dataclasses import replace
 
-from planner.engine.core.amounts import NOTHING, possible_values
-from planner.engine.core.computer_names import computer_name
+from planner.engine.core.text.amounts import NOTHING, possible_values
+from planner.engine.core.text.computer_names import computer_name
 from planner.engine.importers.column_headers import (
     SEVERAL_COLUMNS,
     SUM,

@@ -8,7 +8,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.importers.vms.joining import fill_missing_values, unique_key
 from planner.engine.importers.vms.list_columns import ListColumns
 from planner.engine.importers.vms.list_disks import with_unique_names

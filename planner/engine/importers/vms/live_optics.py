@@ -6,8 +6,8 @@ A Live Optics project without hypervisors lists physical servers instead.
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from planner.engine.core.amounts import possible_values
-from planner.engine.core.formatting import day
+from planner.engine.core.text.amounts import possible_values
+from planner.engine.core.text.formatting import day
 from planner.engine.importers.columns import ColumnIndex, Row, SourceTable, int_at, text_at
 from planner.engine.importers.dates import read_date
 

@@ -13,9 +13,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from planner.engine.core.merge import merge
+from planner.engine.core.editing.merge import merge
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.plan import Plan
-from planner.engine.core.rename_detection import apply_renames
 from planner.engine.importers.vms.conversion import PlanContext, as_vm, open_fields
 from planner.engine.importers.vms.import_history import ImportedVm
 from planner.engine.importers.vms.inventory import Inventory, SourceVm

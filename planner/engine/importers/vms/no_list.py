@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable, Sequence
 
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.formatting import and_list
 from planner.engine.importers import error_messages
 from planner.engine.importers.column_headers import MAX_HEADER_ROW, read_headers
 from planner.engine.importers.columns import ColumnIndex, SourceTable, texts_of

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
+from planner.engine.core.text.formatting import and_list
 from planner.engine.importers.vms.inventory import Inventory, SourceVm, Trait
 
 RVTOOLS = "RVTools"

@@ -3,10 +3,10 @@
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from planner.engine.core.computer_names import computer_name
-from planner.engine.core.kept_hosts import existing_hosts
-from planner.engine.core.known_hardware.unknown_models import processor_vendor
+from planner.engine.core.hardware.known_hardware.unknown_models import processor_vendor
 from planner.engine.core.plan import Plan, with_migration
+from planner.engine.core.running.kept_hosts import existing_hosts
+from planner.engine.core.text.computer_names import computer_name
 from planner.engine.importers.vms.inventory import Inventory, SourceHost, SourceVm
 from planner.engine.schema import MigrationChoices, OldHost, Processor, Vm
 

@@ -6,8 +6,8 @@ A cell may hold several values separated by semicolons, one for each disk or NIC
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from planner.engine.core.labels import choices
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import choices
 from planner.engine.importers.table_export import ExportTable
 from planner.engine.importers.text_tables import cell_text
 from planner.engine.schema import Vm

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict
 from typing import Any
 
-from planner.engine.core.formatting import and_list, join_names
+from planner.engine.core.text.formatting import and_list, join_names
 from planner.engine.importers.columns import (
     ColumnIndex,
     Row,

@@ -5,7 +5,7 @@ import re
 from ipaddress import IPv4Address, ip_interface
 from typing import Any
 
-from planner.engine.core.guest_os import parse_guest_os
+from planner.engine.core.workload.guest_os import parse_guest_os
 from planner.engine.importers.column_headers import plain_header
 from planner.engine.importers.vms.inventory import Trait
 

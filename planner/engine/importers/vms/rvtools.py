@@ -7,7 +7,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.importers.columns import ColumnIndex, Row, SourceTable, compact_header, text_at
 from planner.engine.importers.known_headers import SPELLINGS
 from planner.engine.importers.vms import platform_values

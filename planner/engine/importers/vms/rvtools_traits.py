@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple, Protocol
 
-from planner.engine.core.amounts import NOTHING, possible_values
+from planner.engine.core.text.amounts import NOTHING, possible_values
 from planner.engine.importers.column_headers import NO
 from planner.engine.importers.columns import TRUE, ColumnIndex, Row, text_at
 from planner.engine.importers.vms.inventory import Trait

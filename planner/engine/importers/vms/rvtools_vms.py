@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any, Protocol
 
-from planner.engine.core.formatting import pluralize
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.importers.columns import Row, bool_at, int_at, text_at, texts_of
 from planner.engine.importers.left_out import (
     IS_NAMELESS,

@@ -5,7 +5,7 @@ from collections import defaultdict
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from planner.engine.core.formatting import join_names
+from planner.engine.core.text.formatting import join_names
 from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.list_layout import DISK_FILE
 from planner.engine.importers.vms.sheet_roles import Document

@@ -4,8 +4,8 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict
 
-from planner.engine.core.computer_names import computer_name
-from planner.engine.core.formatting import join_names
+from planner.engine.core.text.computer_names import computer_name
+from planner.engine.core.text.formatting import join_names
 from planner.engine.importers.columns import SourceTable, texts_of
 from planner.engine.importers.vms import plain_list
 from planner.engine.importers.vms.exports import Export

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.text.formatting import join_names, pluralize
 
 Document = dict[str, Any]
 # "new_vms" are those that no other sheet has, and "details" belong to the VMs of a tool's export.

@@ -11,7 +11,7 @@ from itertools import islice
 from typing import IO, Any
 from xml.etree import ElementTree
 
-from planner.engine.core.amounts import LARGEST, unambiguous_text
+from planner.engine.core.text.amounts import LARGEST, unambiguous_text
 
 STYLES = "xl/styles.xml"
 PERCENT_FORMATS = {"9": "0%", "10": "0.00%"}  # These are built in.

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from planner.engine.core.amounts import NOTHING, AmountReader
+from planner.engine.core.text.amounts import NOTHING, AmountReader
 from planner.engine.importers.column_headers import plain_header, split_unit
 from planner.engine.importers.vms.list_layout import PLURALS
 

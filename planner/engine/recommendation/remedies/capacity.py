@@ -10,12 +10,12 @@ from functools import partial
 from operator import itemgetter
 
 from planner.engine.analysis.capacity.guessed_demands import eased, with_limit
-from planner.engine.core.formatting import gib
-from planner.engine.core.guessed_hardware import guessed_topics
-from planner.engine.core.known_hardware.nodes import fitting_sockets, offered_cores
+from planner.engine.core.hardware.known_hardware.nodes import fitting_sockets, offered_cores
 from planner.engine.core.paths import map_parts
 from planner.engine.core.plan import Plan
-from planner.engine.core.purchase_marking import with_upgrades_marked
+from planner.engine.core.running.guessed_hardware import guessed_topics
+from planner.engine.core.running.purchase_marking import with_upgrades_marked
+from planner.engine.core.text.formatting import gib
 from planner.engine.recommendation.change import (
     Option,
     Outcome,

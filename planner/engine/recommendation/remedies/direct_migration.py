@@ -13,10 +13,10 @@ from planner.engine.analysis.network_layout.existing_networks import switch_for_
 from planner.engine.analysis.network_layout.free_ranges import RangeTooSmallError
 from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.analysis.placement.live_migration import migration_networks
-from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, gbps
 from planner.engine.designer.nic_cards import MAX_NICS
 from planner.engine.designer.port_layout import FAST_GBPS
 from planner.engine.designer.teaming import switches_open_to_vms

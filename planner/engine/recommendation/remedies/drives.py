@@ -8,11 +8,11 @@ from planner.engine.analysis.capacity.storage_pool import drive_roles, pool_driv
 from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.change_plan.node_effects import overfills_pool
 from planner.engine.change_plan.vm_files import reformatted_pool_volumes
-from planner.engine.core.baseline import existing_device
-from planner.engine.core.formatting import gib_to_tb, pluralize, tb, with_unit
-from planner.engine.core.ownership import with_ownership
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import existing_device
+from planner.engine.core.running.ownership import with_ownership
+from planner.engine.core.text.formatting import gib_to_tb, pluralize, tb, with_unit
 from planner.engine.recommendation.change import Outcome, RecommendedChange
 from planner.engine.recommendation.costs import cost
 from planner.engine.recommendation.remedies.named_items import change_items

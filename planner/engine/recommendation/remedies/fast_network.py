@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from planner.engine.core.formatting import gbps
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gbps
 from planner.engine.recommendation.change import Outcome
 from planner.engine.recommendation.remedies.draft_ports import connections_for
 from planner.engine.recommendation.remedies.rewiring import fast_rewiring

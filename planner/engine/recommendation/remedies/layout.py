@@ -21,7 +21,7 @@ from planner.engine.analysis.network_layout.free_ranges import (
     default_supernet,
 )
 from planner.engine.analysis.network_layout.networks import NetworkDefaults, free_name, with_weights
-from planner.engine.core.link_speeds import at_link_speeds, link_gbps
+from planner.engine.core.hardware.link_speeds import at_link_speeds, link_gbps
 from planner.engine.core.paths import Names, map_parts, with_value
 from planner.engine.core.plan import Connection, Plan, at_least
 from planner.engine.designer.port_layout import FAST_GBPS

@@ -5,11 +5,11 @@ from functools import partial
 from itertools import chain, takewhile
 
 from planner.engine.analysis.placement.live_migration import migration_networks
-from planner.engine.core.formatting import and_list
-from planner.engine.core.guessed_hardware import guessed_topics
-from planner.engine.core.link_speeds import at_link_speeds, switch_port_speeds
+from planner.engine.core.hardware.link_speeds import at_link_speeds, switch_port_speeds
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import guessed_topics
+from planner.engine.core.text.formatting import and_list
 from planner.engine.recommendation.change import (
     Option,
     Outcome,

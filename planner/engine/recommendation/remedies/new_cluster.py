@@ -6,12 +6,12 @@ from dataclasses import replace
 from planner.engine.analysis.connections.storage_paths import array_cables, stack_of
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.analysis.new_cluster import is_new_cluster, kept_arrays
-from planner.engine.core.baseline import DEVICE_LISTS, devices, existing_device
-from planner.engine.core.formatting import and_list, gbps
-from planner.engine.core.guessed_hardware import guessed_topics
-from planner.engine.core.labels import version_name
-from planner.engine.core.link_speeds import switch_port_speeds
+from planner.engine.core.hardware.link_speeds import switch_port_speeds
 from planner.engine.core.plan import VERSIONS, Plan
+from planner.engine.core.running.baseline import DEVICE_LISTS, devices, existing_device
+from planner.engine.core.running.guessed_hardware import guessed_topics
+from planner.engine.core.text.formatting import and_list, gbps
+from planner.engine.core.text.labels import version_name
 from planner.engine.designer.change_request import ChangeRequest
 from planner.engine.designer.planned_changes import (
     ChangeError,

@@ -4,12 +4,12 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.core.added_parts import is_uncertified
-from planner.engine.core.baseline import devices
-from planner.engine.core.known_hardware.nodes import is_sold_used
-from planner.engine.core.ownership import with_ownership
+from planner.engine.core.hardware.known_hardware.nodes import is_sold_used
 from planner.engine.core.plan import Plan
-from planner.engine.core.purchase_marks import as_new
+from planner.engine.core.running.added_parts import is_uncertified
+from planner.engine.core.running.baseline import devices
+from planner.engine.core.running.ownership import with_ownership
+from planner.engine.core.running.purchase_marks import as_new
 from planner.engine.recommendation.change import RecommendedChange, nodes_text
 from planner.engine.schema import Hba, Nic, Node, StorageArray, Switch
 from planner.engine.schema.nodes import UPGRADE_ROOM

@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
-from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_series import next_name
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import is_client_hardware
+from planner.engine.core.text.name_series import next_name
 from planner.engine.offers.adapter_materials import ports_to_order, used_cards
 from planner.engine.schema import Nic
 

@@ -16,8 +16,8 @@ from typing import NamedTuple
 
 from planner.engine.analysis.network_layout.cables import port_groups
 from planner.engine.core.grouping import by_key
-from planner.engine.core.known_hardware.adapters import ONBOARD
-from planner.engine.core.link_speeds import switch_port_speeds
+from planner.engine.core.hardware.known_hardware.adapters import ONBOARD
+from planner.engine.core.hardware.link_speeds import switch_port_speeds
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.designer.port_layout import FAST_GBPS
 from planner.engine.schema import Nic, Node

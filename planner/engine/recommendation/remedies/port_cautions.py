@@ -4,10 +4,10 @@ from collections import Counter
 from collections.abc import Iterator
 
 from planner.engine.analysis.network_layout.cables import port_groups
-from planner.engine.core.formatting import and_list, gbps, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import PartIndex, parts_at
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, gbps, pluralize
 from planner.engine.designer.teaming import switches_open_to_vms
 from planner.engine.recommendation.remedies.storage_paths import host_port_instructions
 

@@ -10,14 +10,14 @@ from typing import Any
 from planner.engine.analysis.capacity.memory import memory_after_failures
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.analysis.network_layout.cables import port_groups
-from planner.engine.core.formatting import join_names
-from planner.engine.core.guessed_hardware import SIZES, guessed_topics
-from planner.engine.core.kept_hosts import kept_node_names, with_hosts_retired
-from planner.engine.core.known_hardware.processors import vendor_of
-from planner.engine.core.known_hardware.tables import VENDOR_NAMES
-from planner.engine.core.name_series import next_name
+from planner.engine.core.hardware.known_hardware.processors import vendor_of
+from planner.engine.core.hardware.known_hardware.tables import VENDOR_NAMES
 from planner.engine.core.paths import Names, map_parts, names_in, parts_at, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import SIZES, guessed_topics
+from planner.engine.core.running.kept_hosts import kept_node_names, with_hosts_retired
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.change_request import ChangeRequest, apply_request
 from planner.engine.designer.nic_cards import cards_for, nic_kind
 from planner.engine.designer.node_copies import with_node_count

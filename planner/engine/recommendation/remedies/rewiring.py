@@ -16,14 +16,14 @@ from typing import Any, NamedTuple
 
 from planner.engine.analysis.network_layout.cables import STORAGE, port_groups
 from planner.engine.analysis.network_layout.free_ranges import RangeTooSmallError
-from planner.engine.core.baseline import is_client_hardware
-from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import physical_port
-from planner.engine.core.known_hardware.adapters import ONBOARD
-from planner.engine.core.name_series import next_name
+from planner.engine.core.hardware.host_ports import physical_port
+from planner.engine.core.hardware.known_hardware.adapters import ONBOARD
 from planner.engine.core.paths import map_parts
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.baseline import is_client_hardware
+from planner.engine.core.text.formatting import and_list, gbps
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.nic_cards import MAX_NICS, nic_kind
 from planner.engine.designer.port_layout import FAST_GBPS

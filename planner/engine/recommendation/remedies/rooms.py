@@ -4,9 +4,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
+from planner.engine.core.hardware.rooms import (
+    has_like_rooms,
+    mirror_array,
+    room_routes,
+    rooms_of,
+    site_noun,
+)
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import has_like_rooms, mirror_array, room_routes, rooms_of, site_noun
 from planner.engine.designer.second_room import USUAL_ROUTES, with_mirror, with_route_count
 from planner.engine.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.engine.recommendation.remedies.added_nodes import add_nodes

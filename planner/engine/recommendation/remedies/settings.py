@@ -6,12 +6,12 @@ from functools import partial
 
 from planner.engine.analysis.connections.multipath import has_paths_without_mpio
 from planner.engine.analysis.failures.room_conditions import assumes_internet_lines
-from planner.engine.core.formatting import join_names
-from planner.engine.core.name_series import next_name
+from planner.engine.core.hardware.rooms import rooms_of, site_noun
 from planner.engine.core.paths import names_in, with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import rooms_of, site_noun
-from planner.engine.core.subject_labels import subject_label
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.name_series import next_name
+from planner.engine.core.text.subject_labels import subject_label
 from planner.engine.designer.stages.rooms import with_witness_outside
 from planner.engine.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.engine.rules import Finding

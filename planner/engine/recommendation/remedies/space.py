@@ -9,8 +9,18 @@ from planner.engine.analysis.capacity.array_space import array_spaces, may_be_ra
 from planner.engine.analysis.capacity.storage_need import sizes_after_retirement
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.analysis.resiliency import MIN_SERVERS
-from planner.engine.core.added_parts import upgraded_server
-from planner.engine.core.formatting import (
+from planner.engine.core.grouping import by_key
+from planner.engine.core.paths import names_in
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.added_parts import upgraded_server
+from planner.engine.core.running.guessed_hardware import (
+    guessed_topics,
+    guessed_volumes,
+    leftover_volumes,
+    without_leftover_volumes,
+)
+from planner.engine.core.running.purchase_marking import with_upgrades_marked
+from planner.engine.core.text.formatting import (
     and_list,
     choice,
     gib,
@@ -19,17 +29,7 @@ from planner.engine.core.formatting import (
     pluralize,
     tb,
 )
-from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import (
-    guessed_topics,
-    guessed_volumes,
-    leftover_volumes,
-    without_leftover_volumes,
-)
-from planner.engine.core.labels import lower_first
-from planner.engine.core.paths import names_in
-from planner.engine.core.plan import Plan
-from planner.engine.core.purchase_marking import with_upgrades_marked
+from planner.engine.core.text.labels import lower_first
 from planner.engine.designer.stages.capacity import resiliency_values
 from planner.engine.recommendation.change import (
     Option,

@@ -14,12 +14,12 @@ from planner.engine.analysis.network_layout.cables import (
     TO_CLIENTS,
 )
 from planner.engine.analysis.network_layout.networks import free_name
-from planner.engine.core.array_types import uses_single_subnet
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import by_key
-from planner.engine.core.name_series import next_name
+from planner.engine.core.hardware.array_types import uses_single_subnet
 from planner.engine.core.paths import Names, map_parts, with_value
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.port_traffic import has_direct_nics
 from planner.engine.recommendation.remedies.draft_ports import (
     connections_for,

@@ -5,14 +5,14 @@ from dataclasses import replace
 from functools import partial
 
 from planner.engine.analysis.connections.storage_paths import storage_hbas
-from planner.engine.core import host_ports
-from planner.engine.core.array_types import is_single_controller_nas
-from planner.engine.core.copies import copy_as
-from planner.engine.core.formatting import and_list
+from planner.engine.core.editing.copies import copy_as
 from planner.engine.core.grouping import common
-from planner.engine.core.name_series import next_name
+from planner.engine.core.hardware import host_ports
+from planner.engine.core.hardware.array_types import is_single_controller_nas
 from planner.engine.core.paths import Names, map_parts, path, with_value
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.stages import array_ports, cable_ends
 from planner.engine.designer.stages.controllers import ports_for_controllers

@@ -1,13 +1,13 @@
 """Keeps the advice from assuming that the client's switches are faster than their links."""
 
 from planner.engine.analysis.network_layout.cables import TO_CLIENTS
-from planner.engine.core.baseline import is_client_hardware
-from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import guessed_topics
-from planner.engine.core.link_speeds import limiting_speed, link_gbps, switch_port_speeds
-from planner.engine.core.ownership import with_ownership
+from planner.engine.core.hardware.link_speeds import limiting_speed, link_gbps, switch_port_speeds
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.core.running.baseline import is_client_hardware
+from planner.engine.core.running.guessed_hardware import guessed_topics
+from planner.engine.core.running.ownership import with_ownership
+from planner.engine.core.text.formatting import and_list, gbps
 from planner.engine.designer.port_layout import FAST_GBPS
 from planner.engine.recommendation.change import Outcome, RecommendedChange
 from planner.engine.recommendation.remedies.draft_ports import (

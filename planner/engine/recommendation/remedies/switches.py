@@ -12,15 +12,15 @@ from typing import Any
 
 from planner.engine.analysis.connections.storage_paths import stack_of
 from planner.engine.analysis.network_layout.networks import free_name
-from planner.engine.core.baseline import is_client_hardware
-from planner.engine.core.copies import copy_as
-from planner.engine.core.formatting import and_list, join_names, pluralize
+from planner.engine.core.editing.copies import copy_as
 from planner.engine.core.grouping import by_key
-from planner.engine.core.link_speeds import limiting_speed
-from planner.engine.core.name_series import next_name
+from planner.engine.core.hardware.link_speeds import limiting_speed
+from planner.engine.core.hardware.rooms import switch_twins
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import switch_twins
+from planner.engine.core.running.baseline import is_client_hardware
+from planner.engine.core.text.formatting import and_list, join_names, pluralize
+from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.new_switches import (
     spanning_channels,
     with_independent_teams,

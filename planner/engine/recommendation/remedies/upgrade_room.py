@@ -2,11 +2,11 @@
 
 from collections.abc import Collection
 
-from planner.engine.core.formatting import gib
 from planner.engine.core.grouping import by_key
-from planner.engine.core.known_hardware.nodes import usable_memory_slots
-from planner.engine.core.ownership import existing_server, with_ownership
+from planner.engine.core.hardware.known_hardware.nodes import usable_memory_slots
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.ownership import existing_server, with_ownership
+from planner.engine.core.text.formatting import gib
 from planner.engine.recommendation.change import nodes_text
 from planner.engine.schema import Node
 

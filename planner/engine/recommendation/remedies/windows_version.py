@@ -5,15 +5,15 @@ from dataclasses import replace
 from functools import partial
 
 from planner.engine.analysis.placement.live_migration import can_live_migrate
-from planner.engine.core.added_parts import new_cards
-from planner.engine.core.formatting import day, join_names
-from planner.engine.core.guest_os import SERVERS
-from planner.engine.core.known_hardware.nodes import unlisted_processor_note
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import SUPPORT, upgrade_declared
+from planner.engine.core.dates.lifecycle import SUPPORT, upgrade_declared
+from planner.engine.core.hardware.known_hardware.nodes import unlisted_processor_note
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import VERSIONS, Plan, at_least
-from planner.engine.core.vms import vms_by_guest_system
+from planner.engine.core.running.added_parts import new_cards
+from planner.engine.core.text.formatting import day, join_names
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.guest_os import SERVERS
+from planner.engine.core.workload.vms import vms_by_guest_system
 from planner.engine.designer.change_request import ChangeRequest
 from planner.engine.designer.planned_changes import ChangeError
 from planner.engine.designer.stages.inherited_settings import with_workgroup_authentication

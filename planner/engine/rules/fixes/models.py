@@ -1,6 +1,6 @@
 """Fixes for values that contradict a known hardware model."""
 
-from planner.engine.core.known_hardware.nodes import known_cores
+from planner.engine.core.hardware.known_hardware.nodes import known_cores
 from planner.engine.core.paths import change_part, find_part
 from planner.engine.core.plan import Plan
 from planner.engine.rules.fixes.base import fix

@@ -5,10 +5,10 @@ from dataclasses import replace
 from typing import Any
 
 from planner.engine.analysis.capacity.memory import CSV_CACHE_DEFAULT_MIB
-from planner.engine.core.baseline import with_renames_recorded
+from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import change_part, names_in
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rename_detection import apply_renames
+from planner.engine.core.running.baseline import with_renames_recorded
 from planner.engine.rules.checks.capacity.capacity import cache_causes_shortage
 from planner.engine.rules.fixes.base import fix, fix_by_value
 from planner.engine.rules.fixes.edits import has_finding

@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
+from planner.engine.core.hardware.rooms import cloud_witness, node_sites
 from planner.engine.core.paths import change_part
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import cloud_witness, node_sites
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.rules.fixes.base import fix, fix_by_value
 from planner.engine.rules.fixes.edits import has_finding
 from planner.engine.rules.fixes.storage import small_disk

@@ -8,10 +8,10 @@ from typing import Literal
 
 from planner.engine.analysis.network_layout import suggest_layout
 from planner.engine.analysis.network_layout.networks import free_name
-from planner.engine.core.derived_values import default_iqn
+from planner.engine.core.editing.derived_values import default_iqn
+from planner.engine.core.hardware.rooms import primary_arrays
 from planner.engine.core.paths import change_part, path
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import primary_arrays
 from planner.engine.rules.checks.storage.volumes import MAX_LUN_ID
 from planner.engine.rules.fixes.base import fix, fix_by_value
 from planner.engine.rules.fixes.edits import has_finding

@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
-from planner.engine.core.host_devices import is_tied
 from planner.engine.core.paths import change_part, find_part
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import MAX_VHD_GIB, domain_controllers
+from planner.engine.core.workload.host_devices import is_tied
+from planner.engine.core.workload.vms import MAX_VHD_GIB, domain_controllers
 from planner.engine.rules.fixes.base import fix, fix_by_value
 from planner.engine.rules.queries.storage import vm_path
 from planner.engine.rules.vm_limits import MAX_VHDX_GIB

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from planner.engine.core.plan import Plan
-from planner.engine.core.update_level import BUILDS, Update
+from planner.engine.core.text.update_level import BUILDS, Update
 from planner.engine.rules.queries.storage import uses_s2d
 from planner.engine.schema import Node
 from planner.engine.schema.fields import Version

@@ -13,7 +13,7 @@ from ipaddress import (
 from typing import Literal, NamedTuple
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.host_ports import guest_networks, is_direct
+from planner.engine.core.hardware.host_ports import guest_networks, is_direct
 from planner.engine.core.plan import Connection, Plan, at_least
 from planner.engine.schema import ArrayPort, Network, Nic, Node, StorageArray, Switch, VirtualSwitch
 from planner.engine.schema.fields import same_name

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import vms_by_owners
+from planner.engine.core.workload.vms import vms_by_owners
 from planner.engine.schema import Node, Vm
 
 

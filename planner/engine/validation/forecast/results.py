@@ -6,10 +6,10 @@ from functools import cached_property
 from typing import Any
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import label
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import at_least
-from planner.engine.core.subject_labels import field_at, subject_label
+from planner.engine.core.text.labels import label
+from planner.engine.core.text.subject_labels import field_at, subject_label
 from planner.engine.rules import Finding, Unknown
 from planner.engine.schema.fields import Version
 from planner.engine.validation.forecast.catalogue import CATEGORIES

@@ -11,9 +11,9 @@ from planner.engine.analysis.quorum.fault_tolerance import (
     successive_failures,
 )
 from planner.engine.analysis.quorum.votes import VoteTable, vote_table
-from planner.engine.core.formatting import choice
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import choice
 from planner.engine.documents.chapters.quorum import (
     quorum_outcomes,
     vote_failures,

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import and_list
-from planner.engine.core.host_ports import ports
+from planner.engine.core.hardware.host_ports import ports
+from planner.engine.core.hardware.similar_nodes import group_similar_nodes
 from planner.engine.core.plan import Plan
-from planner.engine.core.similar_nodes import group_similar_nodes
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.chapters.configuration import names_text
 from planner.web.design.summaries.parts import (
     NOT_KNOWN,

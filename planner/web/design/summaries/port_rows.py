@@ -6,8 +6,8 @@ from typing import NamedTuple
 from django.utils.text import capfirst
 
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import choices, lower_first
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import choices, lower_first
 from planner.engine.diagrams.cluster.ports import traffic_role
 from planner.engine.schema import Nic, Node
 

@@ -11,7 +11,9 @@ from planner.engine.analysis.capacity.volume_space import (
     unplaced_spaces,
     volume_spaces,
 )
-from planner.engine.core.formatting import (
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import has_guessed_volumes
+from planner.engine.core.text.formatting import (
     TIMES,
     and_list,
     choice,
@@ -21,8 +23,6 @@ from planner.engine.core.formatting import (
     tb,
     windows_size,
 )
-from planner.engine.core.guessed_hardware import has_guessed_volumes
-from planner.engine.core.plan import Plan
 from planner.engine.documents.chapters import iscsi_sessions
 from planner.engine.documents.chapters.configuration import Setting, node_settings, tidy
 from planner.engine.documents.chapters.storage import POOL, array_name

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.rules import Report
 from planner.web.plan.next_step.step import NextStep
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from django.urls import reverse
 
-from planner.engine.core.formatting import date, pluralize
+from planner.engine.core.text.formatting import date, pluralize
 from planner.engine.documents.proposal.english.words import sentence
 from planner.models import Plan as PlanRow, User
 from planner.services.approval import needs_approval, reviews_waiting_for

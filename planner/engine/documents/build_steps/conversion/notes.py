@@ -4,20 +4,20 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.engine.analysis.unnamed_vms import has_invented_name
-from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import and_list, join_names
-from planner.engine.core.guest_os import (
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.host_ports import vm_switches
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list, join_names
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.guest_os import (
     WINDOWS_8,
     WINDOWS_2008,
     Numbers,
     is_linux,
     parse_guest_os,
 )
-from planner.engine.core.host_ports import vm_switches
-from planner.engine.core.labels import version_name
-from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vm_origins import has_only_physical, migrated_rows, rows_of
+from planner.engine.core.workload.vm_origins import has_only_physical, migrated_rows, rows_of
 from planner.engine.documents.build_steps.model import Step, once
 from planner.engine.documents.build_steps.name_lists import MAX_NAMES, awaits_nodes
 from planner.engine.documents.build_steps.tpm_certificates import STORE_NAME

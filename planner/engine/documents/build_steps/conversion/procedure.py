@@ -5,9 +5,9 @@ from dataclasses import replace
 
 from planner.engine.analysis.capacity.licenses import windows_guests
 from planner.engine.analysis.waves import is_domain_controller
-from planner.engine.core.formatting import and_list, join_names
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vm_origins import has_only_physical, rows_of, source_vm
+from planner.engine.core.text.formatting import and_list, join_names
+from planner.engine.core.workload.vm_origins import has_only_physical, rows_of, source_vm
 from planner.engine.documents.build_steps.conversion import tools
 from planner.engine.documents.build_steps.conversion.notes import (
     configure,

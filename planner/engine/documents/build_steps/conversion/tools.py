@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 
 from planner.engine.change_plan import ChangePlan, Task
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import has_only_physical, migrated_rows, rows_of
+from planner.engine.core.workload.vm_origins import has_only_physical, migrated_rows, rows_of
 from planner.engine.documents.build_steps.conversion.notes import (
     disk_notes,
     firmware_notes,

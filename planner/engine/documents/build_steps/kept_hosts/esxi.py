@@ -10,8 +10,8 @@ from planner.engine.change_plan import Task
 from planner.engine.change_plan.kept_hosts.sides import Sides
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
 from planner.engine.core.grouping import by_key
-from planner.engine.core.kept_hosts import kept_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.documents.build_steps.datastores import (
     HOST_CLIENT,
     VSPHERE,

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from planner.engine.change_plan import ChangePlan
 from planner.engine.change_plan.kept_hosts.work import EmptyHost
-from planner.engine.core.kept_hosts import kept_node_names, other_nodes
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_node_names, other_nodes
 from planner.engine.documents.build_steps.cluster import networks
 from planner.engine.documents.build_steps.conversion.procedure import trial_conversion
 from planner.engine.documents.build_steps.hosts import (

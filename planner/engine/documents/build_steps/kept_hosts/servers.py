@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from planner.engine.change_plan import ChangePlan, Task
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
-from planner.engine.core.kept_hosts import keeps_name, needs_boot_drives
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import keeps_name, needs_boot_drives
 from planner.engine.documents.build_steps.hosts import install_server_parts
 from planner.engine.documents.build_steps.hyper_v_migration import (
     OUTSIDE_CONTROLLER,

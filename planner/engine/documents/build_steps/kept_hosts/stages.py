@@ -13,8 +13,8 @@ from planner.engine.change_plan.kept_hosts.work import (
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.work import AddTemporaryController, BuildCluster
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.kept_hosts import keeps_name
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import keeps_name
 from planner.engine.documents.build_steps.kept_hosts.closing import closing_stage
 from planner.engine.documents.build_steps.kept_hosts.compatibility import enable_compatibility
 from planner.engine.documents.build_steps.kept_hosts.first_nodes import first_stages

@@ -6,9 +6,9 @@ from dataclasses import replace
 from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.change_plan import Task
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
-from planner.engine.core.formatting import storage_size
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import storage_size
 from planner.engine.documents.build_steps import tpm_certificates as tpm
 from planner.engine.documents.build_steps.command_line import Code, literal
 from planner.engine.documents.build_steps.erasure import erasure_caution

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from planner.engine.change_plan import ChangePlan, Task
 from planner.engine.change_plan.work import BuildCluster
-from planner.engine.core.kept_hosts import existing_hosts
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import existing_hosts
 from planner.engine.documents.build_steps.model import Step
 from planner.engine.schema import Node
 from planner.engine.vm_moves.choices import choices_of

@@ -5,8 +5,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.engine.analysis.network_atc import uses_network_atc
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps import tpm_certificates as tpm
 from planner.engine.documents.build_steps.command_line import Code, literal
 from planner.engine.documents.build_steps.identity import DOMAIN_CONTROLLER

@@ -7,7 +7,7 @@ from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import volumes_of
+from planner.engine.core.workload.vms import volumes_of
 from planner.engine.documents.build_steps.command_line import Code, Value, block
 from planner.engine.documents.build_steps.model import Step
 from planner.engine.documents.build_steps.repetition import for_each

@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 
 from planner.engine.change_plan.confirmations import ALL_VMS
 from planner.engine.change_plan.new_cluster.old_hosts import hosts_of
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.command_line import Code, Value, block, literal
 from planner.engine.documents.build_steps.model import EVERY_NODE, Step, as_unit, once
 from planner.engine.documents.build_steps.name_lists import awaits_nodes

@@ -9,7 +9,7 @@ import textwrap
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.command_line import Value, command, placeholder
 from planner.engine.documents.build_steps.model import Step
 from planner.engine.documents.content.steps import QUOTED_OR_BLANK, Caution, Commands

@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 from itertools import count
 
-from planner.engine.core.name_ranges import natural_sorted
+from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.documents.build_steps.command_line import INDENT
 from planner.engine.documents.change_chapters.folding.arguments import split_command
 from planner.engine.documents.change_steps.blank_scopes import BlankScopes

@@ -6,7 +6,7 @@ To add a language, create a sibling package with the same functions and register
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.engine.documents.content.blocks import Block, Definitions, Section, Text
 from planner.engine.documents.content.document import Document, clean_texts
 from planner.engine.documents.content.document_info import DocumentInfo

@@ -3,9 +3,9 @@
 from collections import Counter
 from collections.abc import Collection
 
-from planner.engine.core.formatting import and_list, gbps
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import physical_port, ports
+from planner.engine.core.hardware.host_ports import physical_port, ports
+from planner.engine.core.text.formatting import and_list, gbps
 from planner.engine.documents.proposal.english.words import count_with_noun
 from planner.engine.schema import Nic, Node
 

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.content.blocks import (
     Block,
     Bullets,

@@ -5,14 +5,14 @@ from collections.abc import Collection, Iterator
 from planner.engine.analysis.connections.storage_speed import SLOW_GBPS
 from planner.engine.analysis.failures.current_faults import NODE_LOST
 from planner.engine.analysis.placement.live_migration import preferred_link
-from planner.engine.core.baseline import retired_devices
-from planner.engine.core.formatting import date, gbps
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import is_direct
-from planner.engine.core.known_hardware.nodes import LAST_OLD_YEAR, is_old, launch_year
+from planner.engine.core.hardware.host_ports import is_direct
+from planner.engine.core.hardware.known_hardware.nodes import LAST_OLD_YEAR, is_old, launch_year
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import at_least
-from planner.engine.core.rooms import site_noun
-from planner.engine.core.vm_origins import new_vm_count
+from planner.engine.core.running.baseline import retired_devices
+from planner.engine.core.text.formatting import date, gbps
+from planner.engine.core.workload.vm_origins import new_vm_count
 from planner.engine.documents.content.blocks import Block, Heading, Table, TableCell, Text, Tone
 from planner.engine.documents.proposal.change_effects import (
     AFFECTED_BY,

@@ -2,9 +2,9 @@
 
 from planner.engine.change_plan import ChangePlan, change_plan
 from planner.engine.change_plan.upgrade_summary import method_statement
-from planner.engine.core.formatting import date
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import SUPPORT
+from planner.engine.core.dates.lifecycle import SUPPORT
+from planner.engine.core.text.formatting import date
+from planner.engine.core.text.labels import version_name
 from planner.engine.diagrams.cluster import DrawingOptions
 from planner.engine.documents.content.blocks import (
     Panels,

@@ -2,8 +2,8 @@
 
 from collections.abc import Collection, Iterator, Mapping
 
-from planner.engine.core.formatting import and_list, number, pluralize
 from planner.engine.core.grouping import by_key
+from planner.engine.core.text.formatting import and_list, number, pluralize
 from planner.engine.documents.content.blocks import Text
 from planner.engine.documents.deal.covers import listed_kind
 from planner.engine.documents.deal.sold_goods import sold_kinds

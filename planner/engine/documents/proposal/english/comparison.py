@@ -5,10 +5,10 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from planner.engine.analysis.failures.effects import UNNOTICED
-from planner.engine.core.formatting import and_list, format_rounded
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import system_name
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.hardware.rooms import site_noun
+from planner.engine.core.text.formatting import and_list, format_rounded
+from planner.engine.core.text.labels import system_name
 from planner.engine.documents.content.blocks import (
     DASH,
     Block,

@@ -5,8 +5,8 @@ from datetime import date
 from typing import NamedTuple
 
 from planner.engine.analysis.connections.storage_speed import SLOW_GBPS, storage_gbps
-from planner.engine.core import formatting
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
+from planner.engine.core.text import formatting
 from planner.engine.documents.proposal.change_effects import Impact, keeps_array
 from planner.engine.documents.proposal.english.weaknesses import describe_weakness, worst_weakness
 from planner.engine.documents.proposal.english.words import growth, join_with_or

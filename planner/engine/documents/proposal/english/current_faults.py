@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.engine.core.formatting import and_list, hours
 from planner.engine.core.grouping import by_key
-from planner.engine.core.health import summarize_faults
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.health import summarize_faults
+from planner.engine.core.text.formatting import and_list, hours
 from planner.engine.documents.proposal.fault_outcomes import (
     allowed_repair_hours,
     fault_outcomes,

@@ -9,8 +9,8 @@ import re
 from collections.abc import Callable, Iterable
 from html import escape
 
-from planner.engine.core.formatting import MONTHS
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import MONTHS
 from planner.engine.documents.content.document import Document, change_texts
 from planner.engine.documents.proposal.typed_texts import typed_texts
 from planner.engine.offers.schema import Offer

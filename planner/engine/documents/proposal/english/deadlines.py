@@ -3,9 +3,9 @@
 import datetime
 
 from planner.engine.change_plan.deadlines import MissedDeadline
-from planner.engine.core.formatting import date
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import SUPPORT
+from planner.engine.core.dates.lifecycle import SUPPORT
+from planner.engine.core.text.formatting import date
+from planner.engine.core.text.labels import version_name
 from planner.engine.documents.proposal.english.words import count_with_noun
 from planner.engine.documents.proposal.proposal import Proposal
 

@@ -2,8 +2,8 @@
 
 from collections.abc import Collection, Iterator
 
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.deal.covers import kinds_of
 from planner.engine.documents.deal.kinds import GOODS, PURCHASES
 from planner.engine.documents.deal.needs import needed_purchases

@@ -6,8 +6,8 @@ depends on values that the plan lacks.
 
 from planner.engine.analysis.failures.effects import FAILOVER, OUTAGE, UNNOTICED
 from planner.engine.analysis.failures.room_conditions import needs_mediator
-from planner.engine.core.rooms import rooms_of, site_noun
-from planner.engine.core.vms import manually_started_vms
+from planner.engine.core.hardware.rooms import rooms_of, site_noun
+from planner.engine.core.workload.vms import manually_started_vms
 from planner.engine.documents.proposal.english.failures import (
     MOVES,
     OUTGROWN,

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterable
 
-from planner.engine.core.backup import sells_backup, sold_protection
-from planner.engine.core.formatting import and_list
-from planner.engine.core.kept_hosts import kept_hosts
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.workload.backup import sells_backup, sold_protection
 from planner.engine.documents.content.blocks import Block, Heading, Table, TableCell, Text
 from planner.engine.documents.proposal.english.failures import (
     describe_failure,

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.failures.effects import FAILOVER, OUTAGE, UNNOTICED
 from planner.engine.analysis.recovery import replicated_vms
-from planner.engine.core.formatting import and_list
+from planner.engine.core.hardware.rooms import rooms_of, site_noun
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import rooms_of, site_noun
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.proposal.english.words import join_with_or, number
 from planner.engine.documents.proposal.facts import Facts
 from planner.engine.documents.proposal.failure_lines import FailureLine, assumes_power_feeds

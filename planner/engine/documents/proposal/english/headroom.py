@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.capacity.owned_licenses import is_licensed_for
 from planner.engine.analysis.placement.site_loss import site_losses
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.documents.content.blocks import Block, Figure, Text
 from planner.engine.documents.proposal.english.failures import location_name
 from planner.engine.documents.proposal.english.words import growth, percent, storage_size

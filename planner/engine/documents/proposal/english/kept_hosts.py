@@ -8,9 +8,9 @@ from planner.engine.change_plan.kept_hosts.wording import TEST_RISK
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.engine.change_plan.new_cluster.controllers import copied_controllers
 from planner.engine.change_plan.work import BuildCluster
-from planner.engine.core.formatting import and_list, date
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts, other_nodes
-from planner.engine.core.ownership import added_memory_gib
+from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts, other_nodes
+from planner.engine.core.running.ownership import added_memory_gib
+from planner.engine.core.text.formatting import and_list, date
 from planner.engine.documents.proposal.dated_work import ClusterWork, OptionWork
 from planner.engine.documents.proposal.english.task_phrases import describe_dates, kept_host_phrase
 from planner.engine.documents.proposal.english.words import count_with_noun, number, vms

@@ -11,10 +11,10 @@ from planner.engine.analysis.capacity.owned_licenses import (
 )
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
-from planner.engine.core.formatting import pluralize
-from planner.engine.core.kept_hosts import existing_hosts, kept_hosts
-from planner.engine.core.labels import system_name
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts
+from planner.engine.core.text.formatting import pluralize
+from planner.engine.core.text.labels import system_name
 from planner.engine.documents.deal.covers import is_priced
 from planner.engine.documents.deal.kinds import WINDOWS_SERVER_CALS
 from planner.engine.offers.clusters import clusters_of

@@ -3,11 +3,11 @@
 from collections.abc import Collection
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.baseline import retired_devices
-from planner.engine.core.formatting import and_list
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import versions_after
+from planner.engine.core.dates.lifecycle import versions_after
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.baseline import retired_devices
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import version_name
 from planner.engine.documents.proposal.change_effects import ARRAYS, SERVERS
 from planner.engine.documents.proposal.change_scope import Measure, measures
 from planner.engine.documents.proposal.english.words import count_with_noun, number, sentence

@@ -5,8 +5,8 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby
 
-from planner.engine.core.formatting import and_list, date, pluralize
-from planner.engine.core.labels import PILOT
+from planner.engine.core.text.formatting import and_list, date, pluralize
+from planner.engine.core.text.labels import PILOT
 from planner.engine.documents.content.blocks import (
     Block,
     Bullets,

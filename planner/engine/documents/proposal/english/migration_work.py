@@ -12,9 +12,9 @@ from planner.engine.change_plan.new_cluster.controllers import copied_controller
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.old_hosts import may_have_replicas
 from planner.engine.change_plan.scheduler import needs_weekend
-from planner.engine.core.formatting import and_list, date, hours
-from planner.engine.core.vm_origins import has_only_physical, source_servers
-from planner.engine.core.working_days import FRIDAY
+from planner.engine.core.dates.working_days import FRIDAY
+from planner.engine.core.text.formatting import and_list, date, hours
+from planner.engine.core.workload.vm_origins import has_only_physical, source_servers
 from planner.engine.documents.build_steps.conversion.tools import rehearsed_waves
 from planner.engine.documents.proposal.dated_work import ClusterWork, OptionWork, deadlines_of
 from planner.engine.documents.proposal.english import kept_hosts

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.engine.documents.proposal.dated_work import deadlines_of
 from planner.engine.documents.proposal.english.offered_work import offered_work
 from planner.engine.documents.proposal.proposal import Proposal

@@ -11,9 +11,9 @@ from planner.engine.change_plan.kept_hosts.wording import TEST_RISK
 from planner.engine.change_plan.leftover_data import LeftoverData
 from planner.engine.change_plan.model import task_numbers
 from planner.engine.change_plan.waits import planned_trials, wait_statements
-from planner.engine.core.formatting import gib, hours
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import gib, hours
 from planner.engine.documents.chapters.own_decisions import describe_omission, window_statements
 from planner.engine.documents.proposal.dated_work import deadlines_of
 from planner.engine.documents.proposal.english.change_downtime import client_downtime

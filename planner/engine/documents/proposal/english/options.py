@@ -10,10 +10,10 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from planner.engine.analysis.failures.effects import OUTAGE
-from planner.engine.core.formatting import and_list
-from planner.engine.core.kept_hosts import kept_hosts
-from planner.engine.core.labels import lower_first
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.text.formatting import and_list
+from planner.engine.core.text.labels import lower_first
 from planner.engine.documents.content.blocks import Callout
 from planner.engine.documents.proposal.change_scope import Measure, measures
 from planner.engine.documents.proposal.english.failures import describe_line

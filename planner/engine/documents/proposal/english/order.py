@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from planner.engine.core.formatting import TIMES, and_list, date, pluralize
+from planner.engine.core.text.formatting import TIMES, and_list, date, pluralize
 from planner.engine.documents.content.blocks import (
     DASH,
     Block,

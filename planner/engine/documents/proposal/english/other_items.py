@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.backup_storage import backup_tb, second_copy_tb
-from planner.engine.core.backup import sold_protection, sold_retention, without_backup_vm
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
-from planner.engine.core.vm_origins import new_rows, new_vm_count, rows_of
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.backup import sold_protection, sold_retention, without_backup_vm
+from planner.engine.core.workload.vm_origins import new_rows, new_vm_count, rows_of
 from planner.engine.documents.content.blocks import Block, Definitions, Text
 from planner.engine.documents.proposal.english.extra_work import (
     client_goods,

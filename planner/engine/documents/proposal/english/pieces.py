@@ -2,9 +2,9 @@
 
 from collections.abc import Collection, Iterator
 
-from planner.engine.core.formatting import format_rounded, gib_to_tb, join_names, number
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import choices
+from planner.engine.core.text.formatting import format_rounded, gib_to_tb, join_names, number
+from planner.engine.core.text.labels import choices
 from planner.engine.documents.proposal.english.words import storage_size
 from planner.engine.offers.licenses import DESKTOPS, is_pack
 from planner.engine.offers.open_prices import OpenPrice

@@ -11,12 +11,12 @@ from planner.engine.analysis.capacity.licenses import (
     survivors_of_site_losses,
 )
 from planner.engine.change_plan.kept_hosts.interim_licenses import uncovered_peaks
-from planner.engine.core.formatting import TIMES
 from planner.engine.core.grouping import by_key
-from planner.engine.core.money import MAX_CENTS
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.text.formatting import TIMES
+from planner.engine.core.text.money import MAX_CENTS
 from planner.engine.documents.content.blocks import (
     DASH,
     Block,

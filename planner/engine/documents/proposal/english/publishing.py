@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.engine.core.backup import sold_protection, sold_retention
+from planner.engine.core.workload.backup import sold_protection, sold_retention
 from planner.engine.documents.proposal.change_effects import faster_storage
 from planner.engine.documents.proposal.english.basis import plan_questions
 from planner.engine.documents.proposal.english.offered_work import offered_work

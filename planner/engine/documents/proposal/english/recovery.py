@@ -1,8 +1,8 @@
 """Proposal text on disaster recovery that depends on more than the cluster being sold."""
 
 from planner.engine.analysis.recovery import GroupRecovery, duration, recovery_groups
-from planner.engine.core.formatting import and_list
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list
 from planner.engine.offers.clusters import clusters_of
 
 METHODS = {

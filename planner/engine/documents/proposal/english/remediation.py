@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.engine.core.name_ranges import abbreviate_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.name_ranges import abbreviate_names
 from planner.engine.documents.content.blocks import Block, Heading, Strong, Table, TableCell, Text
 from planner.engine.documents.proposal.english.words import sentence, vms
 from planner.engine.documents.proposal.migration_issues import migration_issues

@@ -14,9 +14,9 @@ from planner.engine.analysis.recovery import (
 )
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.replication import REPLICA_KINDS
-from planner.engine.core.formatting import and_list, mbps, number
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import total_load
+from planner.engine.core.text.formatting import and_list, mbps, number
+from planner.engine.core.workload.vms import total_load
 from planner.engine.documents.content.blocks import Block, Callout, Column, Text, table
 from planner.engine.documents.deal.recovery_host import recovery_host, required_system
 from planner.engine.documents.proposal.english.words import storage_size, vms

@@ -1,6 +1,6 @@
 """Names each of a design's risks for a buyer, and words the common ones as consequences."""
 
-from planner.engine.core.formatting import and_list
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.proposal.english.change_effects import CHANGES
 from planner.engine.documents.proposal.english.words import count_with_noun, sentence
 from planner.engine.documents.proposal.facts import Facts

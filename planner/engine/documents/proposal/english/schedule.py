@@ -6,9 +6,9 @@ from dataclasses import replace
 
 from planner.engine.change_plan.deadlines import MissedDeadline
 from planner.engine.change_plan.timetable import date_range
-from planner.engine.core.formatting import join_names
+from planner.engine.core.dates.working_days import WorkingDays, closed_period, reason_of
 from planner.engine.core.grouping import by_key
-from planner.engine.core.working_days import WorkingDays, closed_period, reason_of
+from planner.engine.core.text.formatting import join_names
 from planner.engine.documents.content.blocks import (
     Block,
     Bullets,

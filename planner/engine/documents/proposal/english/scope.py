@@ -12,10 +12,10 @@ from dataclasses import replace
 from functools import partial
 
 from planner.engine.change_plan.guesses import open_guesses
-from planner.engine.core.formatting import and_list, number, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guessed_hardware import SIZES
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import SIZES
+from planner.engine.core.text.formatting import and_list, number, pluralize
 from planner.engine.documents.deal.covers import is_priced, matching_lines, mentions
 from planner.engine.documents.deal.exclusions import CABLES
 from planner.engine.documents.deal.kinds import PARTS, PURCHASES

@@ -16,11 +16,11 @@ from planner.engine.analysis.failures.room_conditions import (
     route_conditions,
     spans_sites,
 )
-from planner.engine.core.backup import change_percent, sells_backup, sold_protection
-from planner.engine.core.formatting import and_list, number, pluralize
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
-from planner.engine.core.vms import vms_by_guest
+from planner.engine.core.text.formatting import and_list, number, pluralize
+from planner.engine.core.workload.backup import change_percent, sells_backup, sold_protection
+from planner.engine.core.workload.vms import vms_by_guest
 from planner.engine.documents.deal.covers import mentions
 from planner.engine.documents.deal.exclusions import replication_license
 from planner.engine.documents.deal.kinds import DOMAIN_CONTROLLER

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from planner.engine.analysis.unnamed_vms import has_invented_name
-from planner.engine.core.formatting import TIMES
-from planner.engine.core.name_ranges import name_ranges
+from planner.engine.core.text.formatting import TIMES
+from planner.engine.core.text.name_ranges import name_ranges
 from planner.engine.documents.content.blocks import Block, Strong, Text
 from planner.engine.documents.content.document import NO_BREAK
 from planner.engine.documents.proposal.english.words import (

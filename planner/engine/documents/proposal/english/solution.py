@@ -11,15 +11,15 @@ from planner.engine.analysis.failures.room_conditions import needs_mediator
 from planner.engine.analysis.new_cluster import upgraded_from
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.work import RemoveArray
-from planner.engine.core.formatting import and_list, date, format_rounded
-from planner.engine.core.guessed_hardware import SERVER_SIZES, guessed_topics, owns_servers
-from planner.engine.core.hardware import model_name
-from planner.engine.core.hosted_arrays import hosted_arrays, physical_arrays
-from planner.engine.core.labels import system_name, version_name
-from planner.engine.core.lifecycle import SUPPORT, versions_after
+from planner.engine.core.dates.lifecycle import SUPPORT, versions_after
+from planner.engine.core.hardware.components import model_name
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays, physical_arrays
+from planner.engine.core.hardware.rooms import mirror_array, site_noun
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import mirror_array, site_noun
-from planner.engine.core.vms import total_load
+from planner.engine.core.running.guessed_hardware import SERVER_SIZES, guessed_topics, owns_servers
+from planner.engine.core.text.formatting import and_list, date, format_rounded
+from planner.engine.core.text.labels import system_name, version_name
+from planner.engine.core.workload.vms import total_load
 from planner.engine.diagrams.cluster import DrawingOptions
 from planner.engine.documents.build_steps.rdma_steps import has_switched_roce
 from planner.engine.documents.content.blocks import Block, Bullets, Definitions, Strong, Text

@@ -3,8 +3,8 @@
 import re
 from functools import lru_cache
 
-from planner.engine.core.formatting import format_rounded, gib_to_tb
-from planner.engine.core.labels import choices
+from planner.engine.core.text.formatting import format_rounded, gib_to_tb
+from planner.engine.core.text.labels import choices
 from planner.engine.documents.proposal.english.pieces import NO_QUANTITY, price_name
 from planner.engine.documents.proposal.english.words import GIB_IN_A_TIB
 from planner.engine.former_wording.price_names import FORMER_WORDING

@@ -2,12 +2,12 @@
 
 from collections.abc import Collection, Iterator
 
-from planner.engine.core.backup import sells_backup
-from planner.engine.core.formatting import and_list, date
-from planner.engine.core.kept_hosts import kept_node_names
-from planner.engine.core.labels import system_name, version_name
-from planner.engine.core.rooms import rooms_of, site_noun
-from planner.engine.core.vm_origins import has_only_physical, rows_of
+from planner.engine.core.hardware.rooms import rooms_of, site_noun
+from planner.engine.core.running.kept_hosts import kept_node_names
+from planner.engine.core.text.formatting import and_list, date
+from planner.engine.core.text.labels import system_name, version_name
+from planner.engine.core.workload.backup import sells_backup
+from planner.engine.core.workload.vm_origins import has_only_physical, rows_of
 from planner.engine.documents.chapters.approval import erased_servers
 from planner.engine.documents.content.blocks import (
     Block,

@@ -14,9 +14,9 @@ from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.timetable import date_range
 from planner.engine.change_plan.upgrade_summary import describe_rounds
 from planner.engine.change_plan.work import BuildCluster, Kind, RetireHosts, VisitNode
-from planner.engine.core.formatting import MONTHS, and_list, clock_time, date, hours
+from planner.engine.core.dates.maintenance_window import WEEKDAYS
 from planner.engine.core.grouping import by_key
-from planner.engine.core.maintenance_window import WEEKDAYS
+from planner.engine.core.text.formatting import MONTHS, and_list, clock_time, date, hours
 from planner.engine.documents.content.document import NO_BREAK
 from planner.engine.documents.proposal.english.words import count_with_noun, sentence, vms
 from planner.engine.documents.proposal.work_periods import Tasks, outage_minutes, outages

@@ -5,8 +5,8 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from planner.engine.analysis.failures.effects import OUTAGE
-from planner.engine.core.formatting import and_list
 from planner.engine.core.grouping import by_key
+from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.content.blocks import Callout
 from planner.engine.documents.proposal.english.failures import describe_failure, describe_line
 from planner.engine.documents.proposal.english.words import sentence

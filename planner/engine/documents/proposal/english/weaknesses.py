@@ -1,6 +1,6 @@
 """Names the worst of today's outages that a change ends."""
 
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.documents.proposal.change_effects import (
     FailureChange,
     Impact,

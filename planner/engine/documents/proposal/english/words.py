@@ -4,8 +4,8 @@ import datetime
 import re
 from collections.abc import Sequence
 
-from planner.engine.core import formatting
-from planner.engine.core.formatting import MONTHS
+from planner.engine.core.text import formatting
+from planner.engine.core.text.formatting import MONTHS
 from planner.engine.documents.proposal.facts import Facts
 from planner.engine.offers.prices import (
     discount,

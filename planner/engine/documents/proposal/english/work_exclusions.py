@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from planner.engine.core.formatting import and_list, hours
+from planner.engine.core.text.formatting import and_list, hours
 from planner.engine.documents.proposal.dated_work import OptionWork, deadlines_of
 from planner.engine.documents.proposal.english.scope import exclusion_unless_covered
 from planner.engine.documents.proposal.english.words import sentence

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from planner.engine.change_plan import ChangePlan
 from planner.engine.change_plan.domain_outages import domain_condition
 from planner.engine.change_plan.durations import unattended_minutes
-from planner.engine.core.formatting import and_list, date
+from planner.engine.core.text.formatting import and_list, date
 from planner.engine.documents.proposal.dated_work import OptionWork
 from planner.engine.documents.proposal.english.scope import client_hardware
 from planner.engine.documents.proposal.english.task_phrases import (

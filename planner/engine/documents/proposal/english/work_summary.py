@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
-from planner.engine.core.formatting import date
+from planner.engine.core.text.formatting import date
 from planner.engine.documents.content.blocks import (
     Block,
     Heading,

@@ -1,7 +1,7 @@
 """Checks each node's system drive and the date of its last update."""
 
-from planner.engine.core.formatting import date, short_gib
 from planner.engine.core.paths import path
+from planner.engine.core.text.formatting import date, short_gib
 from planner.engine.importers.cluster_report.health.states import report_state
 from planner.engine.importers.cluster_report.reading import GIB, Reading
 from planner.engine.importers.cluster_report.report import Answers, Values

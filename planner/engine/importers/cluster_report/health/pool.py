@@ -1,7 +1,7 @@
 """Checks the storage pool, its virtual disks and its drives."""
 
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.paths import path
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.importers.cluster_report.health.states import (
     NODE_PAUSED,
     STORAGE_UNHEALTHY,

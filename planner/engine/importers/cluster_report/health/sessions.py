@@ -1,6 +1,6 @@
 """Checks that each node has its iSCSI sessions, and will have them again after a restart."""
 
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import path
 from planner.engine.importers.cluster_report.iscsi_targets import Connection, count_routes

@@ -3,7 +3,7 @@
 Pending and unknown states are left out, because they are neither a fault nor a pass.
 """
 
-from planner.engine.core.health import TEXTS
+from planner.engine.core.running.health import TEXTS
 from planner.engine.importers.cluster_report.reading import Reading, RemarkKind
 from planner.engine.importers.cluster_report.report import Values
 from planner.engine.schema.health import FaultKind

@@ -1,7 +1,7 @@
 """Checks each VM's state, checkpoints and replication."""
 
-from planner.engine.core.formatting import date, pluralize
 from planner.engine.core.paths import path
+from planner.engine.core.text.formatting import date, pluralize
 from planner.engine.importers.cluster_report.health.states import (
     REPLICA_UNHEALTHY,
     ROLE_FAILED,

@@ -17,11 +17,11 @@ from planner.engine.analysis.placement.cluster_limits import (
 )
 from planner.engine.analysis.placement.model import VMS_PER_HOST, VMS_PER_HOST_LATER
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import format_rounded, pluralize, sum_text
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import (
+from planner.engine.core.text.formatting import format_rounded, pluralize, sum_text
+from planner.engine.core.workload.vms import (
     VmLoad,
     clustered_load,
     clustered_vms,

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.placement.unplaced_vms import reason_for_unplaced
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.nodes import has_nodes_and_vms, nodes_left

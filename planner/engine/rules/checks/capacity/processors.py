@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.capacity.processors import processors_with_nodes_down
-from planner.engine.core.formatting import format_rounded, pluralize
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import clustered_load, total_load, vms_by_guest
+from planner.engine.core.text.formatting import format_rounded, pluralize
+from planner.engine.core.workload.vms import clustered_load, total_load, vms_by_guest
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until, vm_subject
 from planner.engine.rules.checks.capacity.capacity import too_many_vcpus
 from planner.engine.rules.facts import source

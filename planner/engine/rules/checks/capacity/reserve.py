@@ -9,10 +9,10 @@ from planner.engine.analysis.placement.site_loss import SiteLoss, site_losses
 from planner.engine.analysis.placement.unplaced_vms import certainly_fits
 from planner.engine.analysis.quorum.sites import site_topology
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import format_rounded, pluralize
+from planner.engine.core.hardware.rooms import node_sites
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import node_sites
+from planner.engine.core.text.formatting import format_rounded, pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.checks.capacity.capacity import format_growth_suffix
 from planner.engine.rules.facts import source

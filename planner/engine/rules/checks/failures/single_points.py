@@ -27,10 +27,10 @@ from planner.engine.analysis.failures.single_points import (
 from planner.engine.analysis.failures.untraceable_traffic import STORAGE
 from planner.engine.analysis.failures.vm_outcomes import SharedResults
 from planner.engine.analysis.failures.wiring import copy_networks, wiring_by_kind, wiring_kinds
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.checks.failures.survival import (
     one_rack,

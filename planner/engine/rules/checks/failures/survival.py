@@ -23,11 +23,11 @@ from planner.engine.analysis.failures.single_points import traffic_lost
 from planner.engine.analysis.failures.vm_outcomes import SharedResults
 from planner.engine.analysis.failures.wiring import CableEnd, wiring_by_kind, wiring_kinds
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
-from planner.engine.core.hosted_arrays import physical_arrays
+from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.schema import NicTeam, StorageArray, Switch

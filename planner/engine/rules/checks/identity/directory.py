@@ -3,10 +3,14 @@
 import re
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
-from planner.engine.core.name_resolution import uses_hosts_files
+from planner.engine.core.hardware.name_resolution import uses_hosts_files
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import domain_controllers, virtual_nics_with_address, volumes_of
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.vms import (
+    domain_controllers,
+    virtual_nics_with_address,
+    volumes_of,
+)
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.facts import source
 from planner.engine.rules.node_differences import several_nodes

@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
+from planner.engine.core.hardware.rooms import node_sites
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import node_sites
-from planner.engine.core.vms import domain_controllers, vm_by_name, volumes_of
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.vms import domain_controllers, vm_by_name, volumes_of
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.checks.identity.directory import (
     directory_starts_without_cluster,

@@ -3,11 +3,11 @@
 import re
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
-from planner.engine.core.labels import version_name
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import vm_by_name
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.vms import vm_by_name
 from planner.engine.rules.base import Level, Problem, Unknown, rule, until
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.network import is_private_network

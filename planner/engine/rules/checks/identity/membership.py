@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.labels import version_name
-from planner.engine.core.name_resolution import uses_hosts_files
+from planner.engine.core.hardware.name_resolution import uses_hosts_files
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.facts import source
 from planner.engine.rules.node_differences import compare_overrides

@@ -3,12 +3,12 @@
 from collections.abc import Iterable, Iterator
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import gbps, join_names
-from planner.engine.core.guessed_hardware import has_guessed_speeds
-from planner.engine.core.host_ports import point_to_point_networks, ports
-from planner.engine.core.link_speeds import at_link_speeds, link_gbps, switch_port_speeds
+from planner.engine.core.hardware.host_ports import point_to_point_networks, ports
+from planner.engine.core.hardware.link_speeds import at_link_speeds, link_gbps, switch_port_speeds
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.core.running.guessed_hardware import has_guessed_speeds
+from planner.engine.core.text.formatting import gbps, join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.checks.network.network import spare_nics
 from planner.engine.rules.facts import source

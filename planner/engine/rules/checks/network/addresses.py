@@ -9,11 +9,11 @@ from collections.abc import Iterator
 from ipaddress import IPv4Network
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
-from planner.engine.core.hosted_arrays import shared_address_ports
+from planner.engine.core.hardware.hosted_arrays import shared_address_ports
 from planner.engine.core.paths import path
 from planner.engine.core.plan import PlacedAddress, Plan
-from planner.engine.core.vms import virtual_nics_with_address
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.vms import virtual_nics_with_address
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.network import Address, Subnet, parse_address, subnet_of

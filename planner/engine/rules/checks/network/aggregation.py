@@ -4,9 +4,9 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.connections.storage_paths import stack_of
 from planner.engine.analysis.failures.single_points import single_points
-from planner.engine.core.formatting import join_names
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.checks.network.redundancy import reported_cards
 from planner.engine.rules.checks.network.teams import has_teams, members

@@ -15,11 +15,11 @@ from planner.engine.analysis.network_atc import (
     with_network_atc,
 )
 from planner.engine.analysis.new_cluster import upgraded_from
-from planner.engine.core.formatting import and_list, join_names, pluralize
-from planner.engine.core.host_ports import host_networks, is_direct, uses_weights
-from planner.engine.core.labels import version_name
+from planner.engine.core.hardware.host_ports import host_networks, is_direct, uses_weights
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import and_list, join_names, pluralize
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.facts import source
 from planner.engine.schema import Nic, Node

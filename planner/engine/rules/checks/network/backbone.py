@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.capacity.storage_pool import pool_drives
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
-from planner.engine.core.link_speeds import at_link_speeds
+from planner.engine.core.hardware.link_speeds import at_link_speeds
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.network import MIN_NIC_GBPS, storage_network_nics

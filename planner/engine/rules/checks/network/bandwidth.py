@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
-from planner.engine.core.host_ports import host_networks, uses_weights
-from planner.engine.core.link_speeds import at_link_speeds
+from planner.engine.core.hardware.host_ports import host_networks, uses_weights
+from planner.engine.core.hardware.link_speeds import at_link_speeds
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Connection, Plan, at_least
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.checks.network.redundancy import carries_heartbeats
 from planner.engine.rules.facts import source

@@ -6,11 +6,16 @@ from itertools import chain
 
 from planner.engine.analysis.connections.cabled_ports import CabledPort, cabled_ports
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import certainly_direct, is_direct, physical_port, ports
+from planner.engine.core.hardware.host_ports import (
+    certainly_direct,
+    is_direct,
+    physical_port,
+    ports,
+)
 from planner.engine.core.paths import part_at, path
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.network import storage_network_nics

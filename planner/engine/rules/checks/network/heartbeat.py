@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from typing import Literal
 
-from planner.engine.core.formatting import join_names
-from planner.engine.core.labels import version_name
+from planner.engine.core.hardware.rooms import node_sites
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import node_sites
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.network import (

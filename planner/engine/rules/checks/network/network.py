@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names, pluralize
-from planner.engine.core.host_ports import point_to_point_networks
+from planner.engine.core.hardware.host_ports import point_to_point_networks
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import dedicated_nics
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.workload.vms import dedicated_nics
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.network import heartbeat_beside_iscsi

@@ -4,11 +4,11 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
+from planner.engine.core.hardware.traffic_classes import has_roce, roce_nics, traffic_classes
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.traffic_classes import has_roce, roce_nics, traffic_classes
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.facts import source
 from planner.engine.rules.node_differences import groups_text

@@ -11,10 +11,10 @@ from planner.engine.analysis.failures.single_points import identically_cabled, w
 from planner.engine.analysis.failures.vm_outcomes import SharedResults
 from planner.engine.analysis.failures.wiring import heartbeat_networks
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
-from planner.engine.core.host_ports import physical_port
+from planner.engine.core.hardware.host_ports import physical_port
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.network import switch_not_set

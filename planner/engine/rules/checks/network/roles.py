@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.placement.live_migration import migration_networks, preferred_link
-from planner.engine.core.formatting import join_names
-from planner.engine.core.link_speeds import at_link_speeds
+from planner.engine.core.hardware.link_speeds import at_link_speeds
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.checks.network.network import spare_nics
 from planner.engine.rules.facts import source

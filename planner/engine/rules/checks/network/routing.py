@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Connection, Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.checks.network.traffic import PURPOSES_IN_WORDS
 from planner.engine.rules.facts import source

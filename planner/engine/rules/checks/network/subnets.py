@@ -4,12 +4,12 @@ from collections import Counter
 from collections.abc import Iterator
 
 from planner.engine.analysis.connections.storage_paths import network_of
-from planner.engine.core.array_types import supports_single_subnet
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
+from planner.engine.core.hardware.array_types import supports_single_subnet
+from planner.engine.core.hardware.standby import dormant_ports
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Connection, Plan
-from planner.engine.core.standby import dormant_ports
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule, until
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.network import (

@@ -2,15 +2,15 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.baseline import is_client_hardware
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import gbps, join_names, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.labels import version_name
-from planner.engine.core.link_speeds import at_link_speeds, link_gbps, switch_port_speeds
+from planner.engine.core.hardware.link_speeds import at_link_speeds, link_gbps, switch_port_speeds
+from planner.engine.core.hardware.team_members import SAME_IN_SET, comparable_value
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.team_members import SAME_IN_SET, comparable_value
+from planner.engine.core.running.baseline import is_client_hardware
+from planner.engine.core.text.formatting import gbps, join_names, pluralize
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.facts import source
 from planner.engine.rules.node_differences import ask_to_compare

@@ -5,10 +5,10 @@ from collections.abc import Iterator
 from planner.engine.analysis.connections.storage_paths import stack_of
 from planner.engine.analysis.placement.live_migration import can_live_migrate, migration_networks
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.rules.node_differences import values_text

@@ -3,10 +3,10 @@
 import re
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import virtual_nics_by_switch
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.vms import virtual_nics_by_switch
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.facts import source
 from planner.engine.rules.vendor_conditions import condition_for, vendor_conditions

@@ -5,10 +5,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names, pluralize
-from planner.engine.core.labels import version_name
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.schema import Certification

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since

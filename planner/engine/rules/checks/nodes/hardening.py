@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
-from planner.engine.core.labels import choices
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import choices
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.facts import source
 

@@ -3,10 +3,10 @@
 import re
 from collections.abc import Callable, Iterator
 
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import version_after
+from planner.engine.core.dates.lifecycle import version_after
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.installation_media import EPYC_7002_7003, EPYC_9004_9005, is_epyc

@@ -3,10 +3,10 @@
 import re
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
-from planner.engine.core.hosted_arrays import hosted_arrays
-from planner.engine.core.labels import version_name
+from planner.engine.core.hardware.hosted_arrays import hosted_arrays
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.backup import is_clustered_backup

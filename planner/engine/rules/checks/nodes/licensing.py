@@ -17,12 +17,12 @@ from planner.engine.analysis.capacity.licenses import (
     windows_guests,
     with_growth,
 )
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import join_names, pluralize
-from planner.engine.core.labels import system_name, version_name
-from planner.engine.core.lifecycle import version_after
+from planner.engine.core.dates.lifecycle import version_after
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.plan import VERSIONS, Plan, at_least
-from planner.engine.core.vms import vms_by_guest
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.text.labels import system_name, version_name
+from planner.engine.core.workload.vms import vms_by_guest
 from planner.engine.rules.base import Level, Problem, Unknown, rule, until, vm_subject
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.nodes import has_nodes_and_vms

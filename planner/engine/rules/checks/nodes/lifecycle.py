@@ -6,9 +6,7 @@ pack.
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import day, join_names
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import (
+from planner.engine.core.dates.lifecycle import (
     SUPPORT,
     is_rolling_upgrade_path,
     upgrade_declared,
@@ -16,6 +14,8 @@ from planner.engine.core.lifecycle import (
     versions_after,
 )
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import day, join_names
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules.base import PACK_DATE, Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.rules.node_differences import several_nodes

@@ -5,25 +5,28 @@ The tables can be wrong or outdated, so these findings are never more than risks
 
 from collections.abc import Iterator
 
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import and_list, choice, gib, pluralize
-from planner.engine.core.known_hardware.adapters import find_adapter, lacks_rdma
-from planner.engine.core.known_hardware.nodes import (
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.known_hardware.adapters import find_adapter, lacks_rdma
+from planner.engine.core.hardware.known_hardware.nodes import (
     fitting_sockets,
     memory_limit,
     needs_socket_count,
     server_of,
     socket_limit,
 )
-from planner.engine.core.known_hardware.processor_fit import is_other_generation, known_generations
-from planner.engine.core.known_hardware.processors import (
+from planner.engine.core.hardware.known_hardware.processor_fit import (
+    is_other_generation,
+    known_generations,
+)
+from planner.engine.core.hardware.known_hardware.processors import (
     find_processor,
     is_processor_model,
     vendor_of,
 )
-from planner.engine.core.known_hardware.tables import VENDOR_NAMES, KnownAdapter
+from planner.engine.core.hardware.known_hardware.tables import VENDOR_NAMES, KnownAdapter
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import and_list, choice, gib, pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.schema import Nic, Node

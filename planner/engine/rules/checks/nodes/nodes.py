@@ -4,13 +4,13 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
 
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
-from planner.engine.core.known_hardware.processors import vendor_of
-from planner.engine.core.labels import choices, version_name
+from planner.engine.core.hardware.known_hardware.processors import vendor_of
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import vms_by_guest_system
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import choices, version_name
+from planner.engine.core.workload.vms import vms_by_guest_system
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.facts import source
 from planner.engine.rules.node_differences import (

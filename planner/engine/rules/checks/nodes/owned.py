@@ -6,8 +6,8 @@ could reveal, which decides whether the verdict has to wait for it.
 
 from collections.abc import Iterator
 
-from planner.engine.core.guessed_hardware import Topic, guessed_hardware
 from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import Topic, guessed_hardware
 from planner.engine.rules.base import Level, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.schema import Node, StorageArray, Switch

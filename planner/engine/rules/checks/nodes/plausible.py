@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.placement.live_migration import can_live_migrate
-from planner.engine.core.formatting import join_names
-from planner.engine.core.host_ports import guest_networks, uses_weights
+from planner.engine.core.hardware.host_ports import guest_networks, uses_weights
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import (
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.vms import (
     disks_with_unusual_size,
     group_by_vm,
     virtual_disks,

@@ -7,11 +7,11 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.update_level import Update, parse_update_level
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.update_level import Update, parse_update_level
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.installation_media import has_many_core_epyc, needed_media

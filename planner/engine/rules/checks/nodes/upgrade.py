@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import upgrade_declared
+from planner.engine.core.dates.lifecycle import upgrade_declared
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.checks.nodes.certification import components
 from planner.engine.rules.facts import source

@@ -5,7 +5,9 @@ A rule applies only if its fault was seen. It never passes, because a state may 
 
 from collections.abc import Iterator
 
-from planner.engine.core.health import (
+from planner.engine.core.paths import find_part
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.health import (
     KINDS,
     MINOR_KINDS,
     TEXTS,
@@ -13,9 +15,7 @@ from planner.engine.core.health import (
     describe_fault,
     is_minor,
 )
-from planner.engine.core.labels import choices
-from planner.engine.core.paths import find_part
-from planner.engine.core.plan import Plan
+from planner.engine.core.text.labels import choices
 from planner.engine.rules.base import Level, Problem, rule
 from planner.engine.rules.facts import source
 from planner.engine.schema.health import FaultKind

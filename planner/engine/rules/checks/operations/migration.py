@@ -4,11 +4,11 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.placement.live_migration import can_live_migrate, migration_networks
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
-from planner.engine.core.host_ports import point_to_point_networks
-from planner.engine.core.labels import version_name
+from planner.engine.core.hardware.host_ports import point_to_point_networks
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import version_name
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.facts import source
 from planner.engine.schema import Network

@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.recovery import GroupRecovery, duration, recovery_groups, slow_links
-from planner.engine.core.applications import Application, applications_of
-from planner.engine.core.formatting import format_rounded, join_names, pluralize
-from planner.engine.core.labels import choices, version_name
+from planner.engine.core.hardware.rooms import node_sites
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.rooms import node_sites
-from planner.engine.core.vms import volumes_of
+from planner.engine.core.text.formatting import format_rounded, join_names, pluralize
+from planner.engine.core.text.labels import choices, version_name
+from planner.engine.core.workload.applications import Application, applications_of
+from planner.engine.core.workload.vms import volumes_of
 from planner.engine.rules.base import Level, Problem, Unknown, rule, until
 from planner.engine.rules.facts import source
 from planner.engine.schema import Vm

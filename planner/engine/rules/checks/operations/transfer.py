@@ -12,15 +12,15 @@ from planner.engine.analysis.placement.live_migration import (
     minutes_to_move,
     preferred_link,
 )
-from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
-from planner.engine.core.guessed_hardware import guessed_topics
-from planner.engine.core.labels import choices, version_name
-from planner.engine.core.link_speeds import at_link_speeds
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.link_speeds import at_link_speeds
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import clustered_load
+from planner.engine.core.running.guessed_hardware import guessed_topics
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import choices, version_name
+from planner.engine.core.workload.vms import clustered_load
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.checks.operations.migration import can_live_migrate_since
 from planner.engine.rules.facts import source

@@ -4,9 +4,9 @@ from collections import Counter
 from collections.abc import Iterator
 
 from planner.engine.analysis.quorum.votes import vote_table
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until
 from planner.engine.rules.checks.quorum.voters import possible_sites, voting_sites
 from planner.engine.rules.facts import source

@@ -8,11 +8,11 @@ from planner.engine.analysis.connections.switch_links import SwitchLink, switch_
 from planner.engine.analysis.connections.switch_networks import link_networks, networks_that_need
 from planner.engine.analysis.failures.replicas import SYNCHRONOUS_MS
 from planner.engine.analysis.placement.live_migration import can_live_migrate, migration_networks
-from planner.engine.core.formatting import format_rounded, join_names
+from planner.engine.core.hardware.rooms import node_sites
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import node_sites
-from planner.engine.core.vms import group_by_vm, virtual_nics_by_vlan
+from planner.engine.core.text.formatting import format_rounded, join_names
+from planner.engine.core.workload.vms import group_by_vm, virtual_nics_by_vlan
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until, vm_subject
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.nodes import is_stretched, owner_nodes

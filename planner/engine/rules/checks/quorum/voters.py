@@ -4,9 +4,9 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.quorum.dynamic_quorum import dynamic_quorum
 from planner.engine.analysis.quorum.votes import vote_table
-from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.hardware.rooms import node_sites
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import node_sites
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.facts import source
 

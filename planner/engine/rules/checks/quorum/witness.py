@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import format_rounded, join_names
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import disks_by_volume, vm_by_name
+from planner.engine.core.text.formatting import format_rounded, join_names
+from planner.engine.core.workload.vms import disks_by_volume, vm_by_name
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until, volume_subject
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.storage import (

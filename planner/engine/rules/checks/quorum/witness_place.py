@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
+from planner.engine.core.hardware.rooms import site_noun
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.rooms import site_noun
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, array_subject, rule, since
 from planner.engine.rules.checks.quorum.voters import voting_sites
 from planner.engine.rules.facts import source

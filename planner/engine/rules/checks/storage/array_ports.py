@@ -4,9 +4,9 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.connections.array_cables import ArrayCable
 from planner.engine.analysis.connections.storage_paths import array_cables
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, array_subject, rule
 from planner.engine.rules.facts import source
 

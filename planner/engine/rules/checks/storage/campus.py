@@ -5,11 +5,11 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.capacity.storage_pool import pool_drives
 from planner.engine.analysis.resiliency import RACK_LEVEL
-from planner.engine.core.formatting import and_list, join_names, pluralize
-from planner.engine.core.labels import version_name
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.update_level import Update, parse_update_level
+from planner.engine.core.text.formatting import and_list, join_names, pluralize
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.text.update_level import Update, parse_update_level
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.storage import uses_s2d

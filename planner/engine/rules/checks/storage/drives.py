@@ -4,9 +4,9 @@ from collections.abc import Iterable, Iterator
 from math import ceil
 
 from planner.engine.analysis.capacity.storage_pool import drive_roles, pool_drives
-from planner.engine.core.formatting import format_rounded, gib_to_tb, join_names, pluralize
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import format_rounded, gib_to_tb, join_names, pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.storage import uses_s2d_on_nodes

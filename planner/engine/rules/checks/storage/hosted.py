@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
-from planner.engine.core.hosted_arrays import host_of, hosted_arrays, mirror_networks
+from planner.engine.core.hardware.hosted_arrays import host_of, hosted_arrays, mirror_networks
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, array_subject, rule
 from planner.engine.rules.facts import source
 

@@ -10,11 +10,11 @@ from planner.engine.analysis.connections.storage_paths import (
     storage_hbas,
     windows_servers,
 )
-from planner.engine.core.derived_values import MICROSOFT_IQN
-from planner.engine.core.formatting import join_names, pluralize
+from planner.engine.core.editing.derived_values import MICROSOFT_IQN
+from planner.engine.core.hardware.standby import dormant_ports
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import dormant_ports
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, array_subject, rule, since
 from planner.engine.rules.facts import source
 from planner.engine.rules.vendor_conditions import VendorCondition, condition_for, vendor_conditions

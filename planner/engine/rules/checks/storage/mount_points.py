@@ -4,9 +4,9 @@ import re
 from collections.abc import Iterator
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule, volume_subject
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.storage import system_drive, witness_volumes

@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator
 
 from planner.engine.analysis.connections.storage_paths import independent_ports, storage_ports
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.checks.storage.paths import MULTIPATH_TYPES, uses_storage_paths
 from planner.engine.rules.facts import source

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import format_rounded, join_names
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import format_rounded, join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until, volume_subject
 from planner.engine.rules.checks.identity.directory import directory_starts_without_cluster
 from planner.engine.rules.facts import source

@@ -14,10 +14,10 @@ from planner.engine.analysis.connections.storage_paths import (
 from planner.engine.analysis.failures.components import Component
 from planner.engine.analysis.failures.single_points import worse_than_failover
 from planner.engine.analysis.failures.vm_outcomes import SharedResults
-from planner.engine.core.formatting import join_names, pluralize
-from planner.engine.core.hosted_arrays import has_local_storage
+from planner.engine.core.hardware.hosted_arrays import has_local_storage
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names, pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.rules.node_differences import ask_to_compare

@@ -11,13 +11,13 @@ from planner.engine.analysis.capacity.storage_pool import (
     pool_volumes,
 )
 from planner.engine.analysis.resiliency import FOR_TWO_SERVERS, MIN_SERVERS, RESILIENCY_WORDS
-from planner.engine.core.formatting import format_rounded, gib_to_tb, join_names, pluralize
-from planner.engine.core.guessed_hardware import (
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import (
     guessed_volumes,
     leftover_volumes,
     without_leftover_volumes,
 )
-from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import format_rounded, gib_to_tb, join_names, pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, volume_subject
 from planner.engine.rules.checks.storage.campus import is_campus
 from planner.engine.rules.checks.storage.drives import raw_tb_over_limit

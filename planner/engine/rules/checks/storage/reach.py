@@ -11,12 +11,12 @@ from planner.engine.analysis.connections.storage_paths import (
 )
 from planner.engine.analysis.connections.switch_networks import linked_groups, uplinked
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
-from planner.engine.core.host_ports import is_direct
-from planner.engine.core.hosted_arrays import is_hosted
+from planner.engine.core.hardware.host_ports import is_direct
+from planner.engine.core.hardware.hosted_arrays import is_hosted
+from planner.engine.core.hardware.standby import active_ports, twin_ports
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import active_ports, twin_ports
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.checks.storage.fabrics import fibre_channel_switches, on_fibre_channel
 from planner.engine.rules.facts import source

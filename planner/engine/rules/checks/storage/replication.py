@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.capacity.array_space import volumes_by_array
-from planner.engine.core.hosted_arrays import host_of
+from planner.engine.core.hardware.hosted_arrays import host_of
 from planner.engine.core.plan import Plan
 from planner.engine.rules.base import Level, Problem, Unknown, array_subject, rule
 from planner.engine.rules.facts import source

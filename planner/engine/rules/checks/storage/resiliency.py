@@ -11,9 +11,9 @@ from planner.engine.analysis.resiliency import (
     RESILIENCY_WORDS,
     TOLERATES,
 )
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, volume_subject
 from planner.engine.rules.checks.storage.campus import is_campus
 from planner.engine.rules.checks.storage.pool import ACCELERATED

@@ -8,13 +8,13 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.capacity.storage_pool import drive_roles, pool_drives
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.host_ports import certainly_direct, is_direct
-from planner.engine.core.labels import choices
-from planner.engine.core.link_speeds import at_link_speeds
+from planner.engine.core.hardware.host_ports import certainly_direct, is_direct
+from planner.engine.core.hardware.link_speeds import at_link_speeds
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.text.labels import choices
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since
 from planner.engine.rules.facts import source
 from planner.engine.rules.node_differences import values_text

@@ -4,9 +4,9 @@ import re
 from collections.abc import Iterator
 
 from planner.engine.analysis.connections.storage_paths import storage_hbas
-from planner.engine.core.formatting import pluralize
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import pluralize
 from planner.engine.rules.base import Level, Problem, Unknown, array_subject, rule
 from planner.engine.rules.checks.storage.reach import has_local_replica
 from planner.engine.rules.facts import source

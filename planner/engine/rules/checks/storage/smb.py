@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
-from planner.engine.core.link_speeds import at_link_speeds
+from planner.engine.core.hardware.link_speeds import at_link_speeds
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import vm_by_name, volumes_of
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.vms import vm_by_name, volumes_of
 from planner.engine.rules.base import (
     Level,
     Problem,

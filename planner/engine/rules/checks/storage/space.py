@@ -18,15 +18,15 @@ from planner.engine.analysis.capacity.volume_space import (
     unplaced_spaces,
     volume_spaces,
 )
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import format_rounded, join_names, storage_size
-from planner.engine.core.guessed_hardware import (
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import (
     guessed_topics,
     guessed_volumes,
     without_leftover_volumes,
 )
-from planner.engine.core.plan import Plan
-from planner.engine.core.vms import Disk, disks_by_volume
+from planner.engine.core.text.formatting import format_rounded, join_names, storage_size
+from planner.engine.core.workload.vms import Disk, disks_by_volume
 from planner.engine.rules.base import Level, Problem, Unknown, array_subject, rule, volume_subject
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.storage import BLOCK, uses_block_storage

@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.connections.storage_paths import cabled_paths, independent_ports
-from planner.engine.core.array_types import is_equallogic_or_nimble
-from planner.engine.core.assumptions import is_assumed
-from planner.engine.core.formatting import join_names
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.hardware.array_types import is_equallogic_or_nimble
+from planner.engine.core.hardware.standby import standby_ports, with_expected_standby
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.standby import standby_ports, with_expected_standby
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, array_subject, rule
 from planner.engine.rules.facts import source
 

@@ -8,20 +8,20 @@ from planner.engine.analysis.capacity.array_space import (
     volumes_by_array,
 )
 from planner.engine.analysis.connections.storage_paths import paths_to, windows_servers
-from planner.engine.core.formatting import (
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan
+from planner.engine.core.running.guessed_hardware import (
+    guessed_volumes,
+    has_guessed_volumes,
+    leftover_volumes,
+)
+from planner.engine.core.text.formatting import (
     format_rounded,
     gib_to_tb,
     join_names,
     pluralize,
     sum_text,
 )
-from planner.engine.core.guessed_hardware import (
-    guessed_volumes,
-    has_guessed_volumes,
-    leftover_volumes,
-)
-from planner.engine.core.paths import path
-from planner.engine.core.plan import Plan
 from planner.engine.rules.base import Level, Problem, Unknown, array_subject, rule, volume_subject
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.storage import BLOCK, uses_block_storage

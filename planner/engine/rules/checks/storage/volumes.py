@@ -7,9 +7,9 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.capacity.array_space import volumes_by_array
 from planner.engine.analysis.capacity.volume_space import used_gib_by_volume
-from planner.engine.core.formatting import format_rounded, join_names, pluralize
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.text.formatting import format_rounded, join_names, pluralize
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until, volume_subject
 from planner.engine.rules.checks.storage.reach import has_local_replica
 from planner.engine.rules.checks.storage.s2d import pooled_luns

@@ -3,8 +3,8 @@
 import re
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names
 from planner.engine.core.plan import Plan
+from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.checks.storage.fabrics import on_fibre_channel
 from planner.engine.rules.facts import source

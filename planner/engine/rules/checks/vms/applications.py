@@ -8,11 +8,11 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.capacity.processors import processors_with_nodes_down
 from planner.engine.analysis.failures.volume_state import array_of_volume
-from planner.engine.core.applications import APPLICATIONS, applications, vms_by_application
-from planner.engine.core.formatting import join_names, pluralize
-from planner.engine.core.host_devices import has_assigned_device, uses_gpu_partition
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import (
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.workload.applications import APPLICATIONS, applications, vms_by_application
+from planner.engine.core.workload.host_devices import has_assigned_device, uses_gpu_partition
+from planner.engine.core.workload.vms import (
     VHD_SET,
     clustered_load,
     disks_by_format,

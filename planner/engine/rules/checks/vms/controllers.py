@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import format_rounded
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import disks_with_unusual_size, group_by_vm
+from planner.engine.core.text.formatting import format_rounded
+from planner.engine.core.workload.vms import disks_with_unusual_size, group_by_vm
 from planner.engine.rules.base import Level, Problem, Unknown, rule, vm_subject
 from planner.engine.rules.facts import source
 from planner.engine.rules.vm_limits import generation_of

@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from itertools import filterfalse
 
 from planner.engine.analysis.connections.storage_paths import paths_to
-from planner.engine.core.formatting import format_rounded, join_names, pluralize
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import (
+from planner.engine.core.text.formatting import format_rounded, join_names, pluralize
+from planner.engine.core.workload.vms import (
     MAX_VHD_GIB,
     Disk,
     clustered_vms,

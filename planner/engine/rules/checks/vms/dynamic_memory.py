@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import format_rounded, join_names
-from planner.engine.core.guest_os import LINUX, parse_guest_os
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import vms_with_dynamic_memory
+from planner.engine.core.text.formatting import format_rounded, join_names
+from planner.engine.core.workload.guest_os import LINUX, parse_guest_os
+from planner.engine.core.workload.vms import vms_with_dynamic_memory
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, vm_subject
 from planner.engine.rules.facts import source
 

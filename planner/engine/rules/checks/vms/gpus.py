@@ -3,12 +3,18 @@
 import re
 from collections.abc import Iterator
 
-from planner.engine.core.formatting import join_names, pluralize
-from planner.engine.core.guest_os import WINDOWS_10, WINDOWS_2019, Family, Numbers, parse_guest_os
-from planner.engine.core.host_devices import has_gpu, uses_gpu_partition, vms_with_gpu
-from planner.engine.core.labels import system_name
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.text.labels import system_name
+from planner.engine.core.workload.guest_os import (
+    WINDOWS_10,
+    WINDOWS_2019,
+    Family,
+    Numbers,
+    parse_guest_os,
+)
+from planner.engine.core.workload.host_devices import has_gpu, uses_gpu_partition, vms_with_gpu
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, vm_subject
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.nodes import nodes_left, owner_nodes

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
+from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import (
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.vms import (
     group_by_vm,
     virtual_nics_by_switch,
     virtual_nics_by_vlan,

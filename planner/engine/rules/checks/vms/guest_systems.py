@@ -3,10 +3,13 @@
 from collections import Counter
 from collections.abc import Callable, Iterator
 
-from planner.engine.core.assumptions import is_assumed
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import day, format_rounded, join_names, pluralize
-from planner.engine.core.guest_os import (
+from planner.engine.core.dates.lifecycle import SUPPORT
+from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import day, format_rounded, join_names, pluralize
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.guest_os import (
     NT4,
     SERVERS,
     VISTA,
@@ -26,10 +29,7 @@ from planner.engine.core.guest_os import (
     GuestOs,
     Numbers,
 )
-from planner.engine.core.labels import version_name
-from planner.engine.core.lifecycle import SUPPORT
-from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import vms_by_guest_system
+from planner.engine.core.workload.vms import vms_by_guest_system
 from planner.engine.rules.base import (
     PACK_DATE,
     Level,

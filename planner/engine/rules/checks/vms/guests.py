@@ -3,16 +3,16 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.connections.storage_paths import HBA_KINDS
-from planner.engine.core.formatting import join_names
-from planner.engine.core.host_devices import (
+from planner.engine.core.paths import path
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.host_devices import (
     has_assigned_device,
     has_gpu,
     uses_gpu,
     uses_gpu_partition,
 )
-from planner.engine.core.paths import path
-from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import (
+from planner.engine.core.workload.vms import (
     group_by_vm,
     virtual_nics_by_switch,
     virtual_nics_by_vlan,

@@ -8,10 +8,10 @@ import math
 from collections.abc import Callable, Collection, Iterator
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import format_rounded, pluralize
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import clustered_load, vms_with_dynamic_memory
+from planner.engine.core.text.formatting import format_rounded, pluralize
+from planner.engine.core.workload.vms import clustered_load, vms_with_dynamic_memory
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until, vm_subject
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.nodes import has_nodes_and_vms, nodes_left, owners_by_size

@@ -4,9 +4,9 @@ from collections import Counter
 from collections.abc import Iterator
 from itertools import combinations
 
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import domain_controllers, vms_by_owners
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.workload.vms import domain_controllers, vms_by_owners
 from planner.engine.rules.base import Level, Problem, Unknown, rule, vm_subject
 from planner.engine.rules.checks.identity.directory import domain_controllers_on_one_node
 from planner.engine.rules.facts import source

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import disks_by_volume
+from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.rules.base import Level, Problem, Unknown, rule
 from planner.engine.rules.facts import source
 from planner.engine.rules.queries.storage import system_drive, vm_path

@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
-from planner.engine.core.guest_os import parse_guest_os
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import group_by_vm, virtual_nics
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.workload.guest_os import parse_guest_os
+from planner.engine.core.workload.vms import group_by_vm, virtual_nics
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, vm_subject
 from planner.engine.rules.checks.vms.vms import is_old_or_32_bit
 from planner.engine.rules.facts import source

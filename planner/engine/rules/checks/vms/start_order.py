@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names
-from planner.engine.core.labels import choices
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import dependent_vms, vm_by_name, vms_by_roles
+from planner.engine.core.text.formatting import join_names
+from planner.engine.core.text.labels import choices
+from planner.engine.core.workload.vms import dependent_vms, vm_by_name, vms_by_roles
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, until, vm_subject
 from planner.engine.rules.facts import source
 from planner.engine.schema import Vm

@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.analysis.connections.storage_paths import HBA_KINDS
 from planner.engine.core.caching import once_per_plan
-from planner.engine.core.formatting import join_names, pluralize
 from planner.engine.core.grouping import by_key
-from planner.engine.core.guest_os import WINDOWS_2012, parse_guest_os
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
-from planner.engine.core.vms import vms_with_fibre_channel
+from planner.engine.core.text.formatting import join_names, pluralize
+from planner.engine.core.workload.guest_os import WINDOWS_2012, parse_guest_os
+from planner.engine.core.workload.vms import vms_with_fibre_channel
 from planner.engine.rules.base import Level, Problem, Unknown, rule, since, vm_subject
 from planner.engine.rules.checks.vms.guests import fibre_channel_hbas
 from planner.engine.rules.facts import source

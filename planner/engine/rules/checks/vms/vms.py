@@ -3,8 +3,11 @@
 from collections.abc import Callable, Iterable, Iterator
 
 from planner.engine.analysis.placement.start_order import circular_dependencies
-from planner.engine.core.formatting import format_rounded, join_names, pluralize
-from planner.engine.core.guest_os import (
+from planner.engine.core.hardware.hosted_arrays import storage_vms
+from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.text.formatting import format_rounded, join_names, pluralize
+from planner.engine.core.text.labels import version_name
+from planner.engine.core.workload.guest_os import (
     WINDOWS_8,
     WINDOWS_11,
     Family,
@@ -12,11 +15,8 @@ from planner.engine.core.guest_os import (
     Numbers,
     parse_guest_os,
 )
-from planner.engine.core.host_devices import has_assigned_device, local_drives
-from planner.engine.core.hosted_arrays import storage_vms
-from planner.engine.core.labels import version_name
-from planner.engine.core.plan import Plan, at_least
-from planner.engine.core.vms import (
+from planner.engine.core.workload.host_devices import has_assigned_device, local_drives
+from planner.engine.core.workload.vms import (
     clustered_vms,
     is_outdated,
     vms_by_guest,

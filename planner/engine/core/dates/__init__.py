@@ -1,0 +1,1 @@
+"""Working days, maintenance windows and support dates."""

@@ -1,0 +1,1 @@
+"""Copies, renames, compares and merges the parts of a plan."""

@@ -1,0 +1,1 @@
+"""Facts about a plan's servers, ports, arrays and rooms."""

@@ -1,0 +1,1 @@
+"""A running cluster: what the client has, and how a planned change relates to it."""

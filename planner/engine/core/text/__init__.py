@@ -1,0 +1,1 @@
+"""Reads and words quantities, names and labels."""

@@ -1,0 +1,1 @@
+"""Facts about a plan's VMs, their software and their backup."""
