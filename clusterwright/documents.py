@@ -88,6 +88,6 @@ def _info(plan: Plan, date: Date | None, paper: str) -> DocumentInfo:
 def _dates(plan: Plan, date: Date | None) -> ProjectDates | None:
     if not (plan.work.window or plan.work.waves):  # This saves loading the planning of tasks.
         return None
-    from planner.engine.change_plan.dating import short_notice_dates
+    from planner.engine.change_plan.schedule.dating import short_notice_dates
 
     return short_notice_dates(plan, datetime.date.fromisoformat(day_of(date)))

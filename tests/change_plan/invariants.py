@@ -8,7 +8,7 @@ from planner.engine.analysis.connections.switch_links import switch_links
 from planner.engine.analysis.connections.switch_networks import link_networks
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.approaches import best_course
-from planner.engine.change_plan.operations import work_left
+from planner.engine.change_plan.operations.from_differences import work_left
 from planner.engine.change_plan.ordering import best_order, shutdowns
 from planner.engine.change_plan.starting_point import starting_point
 from planner.engine.core.plan import VERSIONS, at_least

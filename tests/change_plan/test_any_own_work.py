@@ -6,13 +6,13 @@ from dataclasses import replace
 from planner.engine import plan_json
 from planner.engine.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.editing import (
+from planner.engine.change_plan.edits.editing import (
     ForbiddenMoveError,
     move_task,
     with_edit,
     with_own_task,
 )
-from planner.engine.change_plan.unused_edits import stray_edits, stray_tasks
+from planner.engine.change_plan.edits.unused_edits import stray_edits, stray_tasks
 from planner.engine.core.dates.maintenance_window import WEEKDAYS
 from planner.engine.core.running.baseline import without_baseline, without_own_work
 from planner.engine.core.running.device_ids import with_keys_updated

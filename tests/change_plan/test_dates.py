@@ -11,9 +11,9 @@ import pytest
 import clusterwright
 from planner.engine import plan_json
 from planner.engine.change_plan import ProjectDates, change_plan, dated_clusters, dated_tasks
-from planner.engine.change_plan.deadlines import missed_deadlines
-from planner.engine.change_plan.unused_edits import own_work_warnings
-from planner.engine.change_plan.windows import dated
+from planner.engine.change_plan.edits.unused_edits import own_work_warnings
+from planner.engine.change_plan.schedule.deadlines import missed_deadlines
+from planner.engine.change_plan.schedule.windows import dated
 from planner.engine.core.dates.maintenance_window import WEEKDAYS
 from planner.engine.schema import (
     ClosedDates,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.change_plan.differences import differences
+from planner.engine.change_plan.operations.differences import differences
 from planner.engine.schema import Host, Nic, Node, Operations, Witness
 
 

@@ -8,12 +8,12 @@ import pytest
 import clusterwright
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
+from planner.engine.change_plan.edits.editing import ForbiddenMoveError, move_task
+from planner.engine.change_plan.effects.states import edited
 from planner.engine.change_plan.new_cluster.states import clusters_after
 from planner.engine.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.engine.change_plan.new_cluster.waves import migration_waves
-from planner.engine.change_plan.states import edited
-from planner.engine.change_plan.waits import planned_trials
+from planner.engine.change_plan.schedule.waits import planned_trials
 from planner.engine.core.paths import with_value
 from planner.engine.core.workload.vms import total_load
 from planner.engine.designer.answering import answers_of, change_answers

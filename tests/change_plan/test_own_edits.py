@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
-from planner.engine.change_plan.keys import TaskKeys
-from planner.engine.change_plan.optional_tests import SWITCH_TEST
+from planner.engine.change_plan.edits.editing import ForbiddenMoveError, move_task
+from planner.engine.change_plan.edits.keys import TaskKeys
+from planner.engine.change_plan.edits.optional_tests import SWITCH_TEST
 from planner.engine.change_plan.overview import change_overview
 from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import with_value

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
+from planner.engine.change_plan.edits.editing import ForbiddenMoveError, move_task
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.core.running.corrections import apply_corrections

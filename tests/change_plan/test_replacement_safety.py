@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.states import edited
+from planner.engine.change_plan.effects.states import edited
 from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import gib
 from planner.engine.designer.change_request import ChangeRequest, apply_request

@@ -3,7 +3,7 @@
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.states import edited
+from planner.engine.change_plan.effects.states import edited
 from planner.engine.core.workload.vms import has_shared_disk
 from planner.engine.designer.planned_changes import replace_array, upgrade_windows
 from planner.engine.documents.change_steps import task_steps

@@ -6,7 +6,7 @@ from functools import cache
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.waits import planned_waits
+from planner.engine.change_plan.schedule.waits import planned_waits
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.planned_changes import add_node, replace_array

@@ -7,8 +7,8 @@ import pytest
 from planner.engine.analysis.connections.storage_paths import array_cables, paths_to
 from planner.engine.analysis.spare_lun import unused_lun
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.durations import MINUTES
 from planner.engine.change_plan.guesses import open_guesses
+from planner.engine.change_plan.schedule.durations import MINUTES
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change, with_baseline
 from planner.engine.designer.planned_changes import (

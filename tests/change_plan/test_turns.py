@@ -10,10 +10,10 @@ from planner import cli
 from planner.engine import plan_json
 from planner.engine.analysis.placement.model import PARTS_OF_A_GIB, node_rooms
 from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
-from planner.engine.change_plan.deadlines import missed_deadlines
-from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
+from planner.engine.change_plan.edits.editing import ForbiddenMoveError, move_task
 from planner.engine.change_plan.new_cluster.wave_editing import WaveEditError, with_vms_moved
 from planner.engine.change_plan.overview import change_overview
+from planner.engine.change_plan.schedule.deadlines import missed_deadlines
 from planner.engine.core.text.formatting import gib
 from planner.engine.schema import OwnTask, OwnWork, TaskEdit, Vm, VmDisk, VmSource
 from tests.support.kept_hosts import (

@@ -5,9 +5,12 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.upgrade_methods import in_place_obstacle, preferred_method
+from planner.engine.change_plan.operations.upgrade_methods import (
+    in_place_obstacle,
+    preferred_method,
+)
+from planner.engine.change_plan.schedule.waits import wait_statements
 from planner.engine.change_plan.upgrade_summary import method_statement
-from planner.engine.change_plan.waits import wait_statements
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.schema import Observation

@@ -7,7 +7,7 @@ import pytest
 
 import clusterwright
 from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
-from planner.engine.change_plan.outline import recorded_names
+from planner.engine.change_plan.edits.outline import recorded_names
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.offers.published import PublishedTexts

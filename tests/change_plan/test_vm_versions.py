@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.as_built import compare_with_cluster
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.states import edited
+from planner.engine.change_plan.effects.states import edited
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.planned_changes import add_node

@@ -1,7 +1,7 @@
 """What the documents call the times between tasks."""
 
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.waits import wait_statements
+from planner.engine.change_plan.schedule.waits import wait_statements
 from tests.support.kept_hosts import one_kept_host, with_whole_rollback_period
 
 

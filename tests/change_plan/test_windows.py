@@ -8,7 +8,7 @@ import pytest
 
 from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.waits import planned_trials
+from planner.engine.change_plan.schedule.waits import planned_trials
 from planner.engine.designer.planned_changes import upgrade_windows
 from planner.engine.schema import MaintenanceWindow, OwnTask, TaskEdit
 from tests.change_plan.own_work import with_work

@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.engine.change_plan.outline import Outline, TaskOutline
-from planner.engine.change_plan.work_map import WorkMap
+from planner.engine.change_plan.edits.outline import Outline, TaskOutline
+from planner.engine.change_plan.edits.work_map import WorkMap
 
 FIRST, SECOND = "move_storage", "move_storage.2"
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.change_plan.differences import differences
+from planner.engine.change_plan.operations.differences import differences
 from planner.engine.comparison.summary import changes_summary
 from planner.engine.core.editing.merge import merge
 from planner.engine.core.editing.plan_templates import for_other_clients

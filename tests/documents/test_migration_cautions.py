@@ -9,7 +9,7 @@ import pytest
 
 import clusterwright
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.deadlines import missed_deadlines
+from planner.engine.change_plan.schedule.deadlines import missed_deadlines
 from planner.engine.core.dates.working_days import DAY
 from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import date, hours

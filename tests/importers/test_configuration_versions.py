@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 import clusterwright
-from planner.engine.change_plan.vm_versions import outdated_vms
+from planner.engine.change_plan.effects.vm_versions import outdated_vms
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import ImportChoices
 from tests.importers.test_vm_exports import read

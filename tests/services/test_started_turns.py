@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.editing import ForbiddenMoveError, move_task
+from planner.engine.change_plan.edits.editing import ForbiddenMoveError, move_task
 from planner.engine.schema import Node, Vm, VmSource
 from planner.services.plans.saving import create_plan
 from planner.services.plans.started_waves import started_turns

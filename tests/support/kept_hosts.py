@@ -3,7 +3,7 @@
 import json
 from dataclasses import replace
 
-from planner.engine.change_plan.editing import with_full_validation
+from planner.engine.change_plan.edits.editing import with_full_validation
 from planner.engine.core.paths import with_value
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answer_file import read_answers

@@ -3,15 +3,15 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from planner.engine.change_plan.effect import Effect
-from planner.engine.change_plan.node_operations import upgrade_path
-from planner.engine.change_plan.operations import Approach
+from planner.engine.change_plan.effects.effect import Effect
+from planner.engine.change_plan.effects.simulation import Simulation
+from planner.engine.change_plan.effects.states import Operation
+from planner.engine.change_plan.operations.from_differences import Approach
+from planner.engine.change_plan.operations.node_operations import upgrade_path
+from planner.engine.change_plan.operations.reconnection import converted_arrays
 from planner.engine.change_plan.ordering import best_order, shutdowns
 from planner.engine.change_plan.prerequisites import plan_operations
-from planner.engine.change_plan.reconnection import converted_arrays
-from planner.engine.change_plan.simulation import Simulation
 from planner.engine.change_plan.starting_point import StartingPoint
-from planner.engine.change_plan.states import Operation
 from planner.engine.core.plan import Plan
 
 

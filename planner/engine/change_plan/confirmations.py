@@ -7,9 +7,17 @@ from planner.engine.analysis.connections.port_overlap import port_overlap
 from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.unnamed_vms import describe_vms
-from planner.engine.change_plan.array_claims import drains_for_claim
-from planner.engine.change_plan.config_store import config_store_confirmations
-from planner.engine.change_plan.lun_replacement import replacement_lun
+from planner.engine.change_plan.effects.array_claims import drains_for_claim
+from planner.engine.change_plan.effects.unset_values import (
+    cabling_assumptions,
+    drain_assumptions,
+    size_assumptions,
+)
+from planner.engine.change_plan.effects.vm_versions import (
+    drops_old_versions,
+    knows_all_versions,
+    outdated_vms,
+)
 from planner.engine.change_plan.model import (
     Confirmation,
     Task,
@@ -17,19 +25,11 @@ from planner.engine.change_plan.model import (
     task_numbers,
 )
 from planner.engine.change_plan.new_cluster.copying import fastest_link
-from planner.engine.change_plan.routines import Routine
-from planner.engine.change_plan.slots import occupants
-from planner.engine.change_plan.unset_values import (
-    cabling_assumptions,
-    drain_assumptions,
-    size_assumptions,
-)
+from planner.engine.change_plan.operations.config_store import config_store_confirmations
+from planner.engine.change_plan.operations.lun_replacement import replacement_lun
+from planner.engine.change_plan.operations.routines import Routine
+from planner.engine.change_plan.operations.slots import occupants
 from planner.engine.change_plan.upgrade_summary import is_in_place
-from planner.engine.change_plan.vm_versions import (
-    drops_old_versions,
-    knows_all_versions,
-    outdated_vms,
-)
 from planner.engine.change_plan.work import (
     AddDrives,
     AddNode,

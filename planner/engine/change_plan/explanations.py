@@ -13,17 +13,17 @@ from planner.engine.analysis.failures.vm_outcomes import SharedResults
 from planner.engine.analysis.failures.volume_state import volume_state
 from planner.engine.analysis.placement.after_failure import place_after_failure
 from planner.engine.analysis.placement.placement import place_all
-from planner.engine.change_plan.array_claims import drains_for_claim
-from planner.engine.change_plan.effect import Effect
+from planner.engine.change_plan.effects.array_claims import drains_for_claim
+from planner.engine.change_plan.effects.effect import Effect
+from planner.engine.change_plan.effects.simulation import Simulation
+from planner.engine.change_plan.effects.states import Done, Operation
+from planner.engine.change_plan.effects.storage_effects import single_path_arrays
 from planner.engine.change_plan.model import Task
-from planner.engine.change_plan.operations import COMPATIBILITY_MODE
+from planner.engine.change_plan.operations.from_differences import COMPATIBILITY_MODE
+from planner.engine.change_plan.operations.routines import Routine
+from planner.engine.change_plan.operations.urgent_work import URGENT, is_urgent
 from planner.engine.change_plan.order_reasons import ONE_AT_A_TIME
 from planner.engine.change_plan.ordering import ready_operations
-from planner.engine.change_plan.routines import Routine
-from planner.engine.change_plan.simulation import Simulation
-from planner.engine.change_plan.states import Done, Operation
-from planner.engine.change_plan.storage_effects import single_path_arrays
-from planner.engine.change_plan.urgent_work import URGENT, is_urgent
 from planner.engine.change_plan.wording import describe
 from planner.engine.change_plan.work import (
     AddNode,

@@ -6,11 +6,12 @@ from dataclasses import dataclass, replace
 
 from planner.engine.analysis.plan_field import PlanField
 from planner.engine.analysis.unnamed_vms import describe_vms
+from planner.engine.change_plan.edits.optional_tests import OptionalTest
 from planner.engine.change_plan.kept_hosts.periods import UnprotectedPeriod, unprotected_periods
 from planner.engine.change_plan.kept_hosts.sides import Sides
 from planner.engine.change_plan.kept_hosts.work import EnableCompatibility, ReuseHost
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.change_plan.optional_tests import OptionalTest
+from planner.engine.change_plan.schedule.timetable import Timetable
 from planner.engine.change_plan.task import (
     DOWNTIME_LABELS,
     DomainOutage,
@@ -21,7 +22,6 @@ from planner.engine.change_plan.task import (
     moves_to_new_processors,
     task_numbers,
 )
-from planner.engine.change_plan.timetable import Timetable
 from planner.engine.change_plan.work import (
     Prepare,
 )

@@ -2,7 +2,7 @@
 
 from planner.engine.change_plan.kept_hosts.work import EnableCompatibility, FailoverTests
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.change_plan.operations import VM_PLACEMENT
+from planner.engine.change_plan.operations.from_differences import VM_PLACEMENT
 from planner.engine.change_plan.work import (
     AddNode,
     ChangeSettings,

@@ -2,9 +2,9 @@
 
 from heapq import heappop, heappush
 
-from planner.engine.change_plan.simulation import Simulation
-from planner.engine.change_plan.states import Done, Operation
-from planner.engine.change_plan.urgent_work import is_urgent
+from planner.engine.change_plan.effects.simulation import Simulation
+from planner.engine.change_plan.effects.states import Done, Operation
+from planner.engine.change_plan.operations.urgent_work import is_urgent
 from planner.engine.core.workload.vms import total_load
 
 ALWAYS_SEARCHED = 6  # operations, for which the search always runs to its end

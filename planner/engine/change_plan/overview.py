@@ -7,12 +7,12 @@ from typing import Any
 
 from planner.engine.analysis.capacity.guessed_demands import eased
 from planner.engine.change_plan import ChangePlan, ProjectDates, Task, dated_clusters
-from planner.engine.change_plan.dating import short_notice_dates
-from planner.engine.change_plan.deadlines import deadline_warnings
+from planner.engine.change_plan.edits.unused_edits import own_work_warnings, unknown_keys
 from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.change_plan.guesses.headroom import with_headroom
 from planner.engine.change_plan.model import Downtime
-from planner.engine.change_plan.unused_edits import own_work_warnings, unknown_keys
+from planner.engine.change_plan.schedule.dating import short_notice_dates
+from planner.engine.change_plan.schedule.deadlines import deadline_warnings
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import date
 from planner.engine.offers.clusters import clusters_of

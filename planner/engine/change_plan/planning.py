@@ -10,44 +10,44 @@ from planner.engine.analysis.new_cluster import (
 )
 from planner.engine.change_plan import feasibility
 from planner.engine.change_plan.approaches import Course, best_course
-from planner.engine.change_plan.array_claims import drains_for_claim
 from planner.engine.change_plan.confirmations import (
     confirmations,
     free_fibers,
     free_ports,
 )
-from planner.engine.change_plan.domain_outages import with_domain_outages
-from planner.engine.change_plan.explanations import (
-    DRAINS,
-    reason_for_place,
-    with_path_risk,
-)
-from planner.engine.change_plan.iscsi_reach import iscsi_obstacle
-from planner.engine.change_plan.keys import RENAME, TaskKeys
-from planner.engine.change_plan.leftover_data import leftover_confirmations
-from planner.engine.change_plan.model import ChangePlan
-from planner.engine.change_plan.new_cluster.from_hosts import from_hosts
-from planner.engine.change_plan.new_cluster.tasks import beside_old_cluster
-from planner.engine.change_plan.own_edits import with_own_edits
-from planner.engine.change_plan.own_order import (
+from planner.engine.change_plan.edits.keys import RENAME, TaskKeys
+from planner.engine.change_plan.edits.own_edits import with_own_edits
+from planner.engine.change_plan.edits.own_order import (
     USES_NEW_NAMES,
     adds_downtime,
     misplaced_task,
     permitted_order,
     rearranged,
 )
+from planner.engine.change_plan.effects.array_claims import drains_for_claim
+from planner.engine.change_plan.effects.domain_outages import with_domain_outages
+from planner.engine.change_plan.effects.iscsi_reach import iscsi_obstacle
+from planner.engine.change_plan.effects.simulation import NO_PROCEDURE
+from planner.engine.change_plan.effects.states import Done, Operation
+from planner.engine.change_plan.effects.storage_effects import single_path_arrays
+from planner.engine.change_plan.explanations import (
+    DRAINS,
+    reason_for_place,
+    with_path_risk,
+)
+from planner.engine.change_plan.model import ChangePlan
+from planner.engine.change_plan.new_cluster.from_hosts import from_hosts
+from planner.engine.change_plan.new_cluster.tasks import beside_old_cluster
+from planner.engine.change_plan.operations.leftover_data import leftover_confirmations
+from planner.engine.change_plan.operations.repairs import needs_repairs, with_repairs
+from planner.engine.change_plan.operations.temporary_vlans import temporary_vlans
+from planner.engine.change_plan.operations.urgent_work import adds_missing_witness, is_urgent
+from planner.engine.change_plan.operations.validation import final_validation, full_validation
+from planner.engine.change_plan.operations.vmm import vmm_confirmations
 from planner.engine.change_plan.prerequisites import NoSpareError
-from planner.engine.change_plan.repairs import needs_repairs, with_repairs
-from planner.engine.change_plan.simulation import NO_PROCEDURE
+from planner.engine.change_plan.schedule.windows import dated
 from planner.engine.change_plan.starting_point import StartingPoint, as_change, starting_point
-from planner.engine.change_plan.states import Done, Operation
-from planner.engine.change_plan.storage_effects import single_path_arrays
 from planner.engine.change_plan.task_list import TaskList, tpm_vms
-from planner.engine.change_plan.temporary_vlans import temporary_vlans
-from planner.engine.change_plan.urgent_work import adds_missing_witness, is_urgent
-from planner.engine.change_plan.validation import final_validation, full_validation
-from planner.engine.change_plan.vmm import vmm_confirmations
-from planner.engine.change_plan.windows import dated
 from planner.engine.change_plan.work import Manual, Prepare
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan

@@ -4,13 +4,16 @@ from dataclasses import replace
 
 from planner.engine.analysis.connections.multipath import has_paths_without_mpio
 from planner.engine.analysis.connections.storage_paths import array_cables, paths_to
-from planner.engine.change_plan.direct_cables import could_shift_cables, with_cable_ends_named
-from planner.engine.change_plan.operations import Approach, list_operations
+from planner.engine.change_plan.effects.direct_cables import (
+    could_shift_cables,
+    with_cable_ends_named,
+)
+from planner.engine.change_plan.effects.states import Operation, States, edited, with_changed_nodes
+from planner.engine.change_plan.operations.from_differences import Approach, list_operations
+from planner.engine.change_plan.operations.slots import Slot, occupants, with_spare
+from planner.engine.change_plan.operations.urgent_work import is_urgent
 from planner.engine.change_plan.order_reasons import hands_over_drives, places_vms
-from planner.engine.change_plan.slots import Slot, occupants, with_spare
 from planner.engine.change_plan.starting_point import StartingPoint
-from planner.engine.change_plan.states import Operation, States, edited, with_changed_nodes
-from planner.engine.change_plan.urgent_work import is_urgent
 from planner.engine.change_plan.work import (
     AddArray,
     AddVolumes,

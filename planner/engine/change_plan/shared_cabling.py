@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.engine.change_plan.effect import Effect
-from planner.engine.change_plan.live_paths import inferences
-from planner.engine.change_plan.states import Edits, edited
-from planner.engine.change_plan.storage_effects import unplugging_effect
+from planner.engine.change_plan.effects.effect import Effect
+from planner.engine.change_plan.effects.live_paths import inferences
+from planner.engine.change_plan.effects.states import Edits, edited
+from planner.engine.change_plan.effects.storage_effects import unplugging_effect
 from planner.engine.change_plan.work import ArrayPortChange, CableArray
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import find_item

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from planner.engine.change_plan.differences import Difference
-from planner.engine.change_plan.upgrade_methods import reinstallation_reasons
+from planner.engine.change_plan.operations.differences import Difference
+from planner.engine.change_plan.operations.upgrade_methods import reinstallation_reasons
 from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.editing.rename_detection import apply_renames, find_renames
 from planner.engine.core.paths import Names, find_item, map_parts, part_at, parts_at

@@ -9,11 +9,15 @@ from planner.engine.analysis.failures.components import Component
 from planner.engine.analysis.placement.drain import Drain
 from planner.engine.analysis.placement.processors import processor_mismatches
 from planner.engine.analysis.plan_field import PlanField
+from planner.engine.change_plan.edits.optional_tests import OptionalTest
 from planner.engine.change_plan.kept_hosts.sides import Sides
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.change_plan.optional_tests import OptionalTest
-from planner.engine.change_plan.timetable import AS_SOON_AS_POSSIBLE, date_range, days_between
+from planner.engine.change_plan.schedule.timetable import (
+    AS_SOON_AS_POSSIBLE,
+    date_range,
+    days_between,
+)
 from planner.engine.change_plan.work import AddNode, Kind, Own, RetireCluster, VisitNode, Work
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, pluralize

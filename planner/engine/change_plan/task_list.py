@@ -4,18 +4,18 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from planner.engine.analysis.placement.model import vm_instances
-from planner.engine.change_plan.backlog import cluster_name
-from planner.engine.change_plan.durations import (
+from planner.engine.change_plan.edits.keys import RENAME
+from planner.engine.change_plan.effects.effect import Effect
+from planner.engine.change_plan.explanations import (
+    risk_meanwhile,
+)
+from planner.engine.change_plan.model import Task
+from planner.engine.change_plan.operations.backlog import cluster_name
+from planner.engine.change_plan.schedule.durations import (
     attended_minutes,
     estimate_minutes,
     is_duration_known,
 )
-from planner.engine.change_plan.effect import Effect
-from planner.engine.change_plan.explanations import (
-    risk_meanwhile,
-)
-from planner.engine.change_plan.keys import RENAME
-from planner.engine.change_plan.model import Task
 from planner.engine.change_plan.wording import describe
 from planner.engine.change_plan.work import Kind, VisitNode, Work
 from planner.engine.core.plan import Plan, at_least

@@ -8,11 +8,11 @@ from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.analysis.connections.switch_links import switch_links
 from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.change_plan import work as kinds
-from planner.engine.change_plan.backlog import device_name
-from planner.engine.change_plan.differences import Difference
-from planner.engine.change_plan.operations import COMPATIBILITY_MODE
-from planner.engine.change_plan.routines import Routine
-from planner.engine.change_plan.vm_versions import has_dynamic_mode
+from planner.engine.change_plan.effects.vm_versions import has_dynamic_mode
+from planner.engine.change_plan.operations.backlog import device_name
+from planner.engine.change_plan.operations.differences import Difference
+from planner.engine.change_plan.operations.from_differences import COMPATIBILITY_MODE
+from planner.engine.change_plan.operations.routines import Routine
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.health import summarize_faults
 from planner.engine.core.text.formatting import and_list, gib, join_names, pluralize, rough_size

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from typing import ClassVar, Literal, NamedTuple
 
-from planner.engine.change_plan.differences import Difference, differences
+from planner.engine.change_plan.operations.differences import Difference, differences
 from planner.engine.core.hardware.host_ports import ports
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.added_parts import new_gpus

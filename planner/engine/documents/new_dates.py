@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from planner.engine.change_plan.timetable import date_range
+from planner.engine.change_plan.schedule.timetable import date_range
 from planner.engine.core.branding import readable_colour
 from planner.engine.core.text.formatting import date
 from planner.engine.documents.client_answer import NO_SPACES

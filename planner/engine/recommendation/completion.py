@@ -10,7 +10,7 @@ from planner.engine.analysis.network_layout.proposed_addresses import (
     without_new_conflicts,
 )
 from planner.engine.analysis.new_cluster import is_new_cluster, replaces_all_servers
-from planner.engine.change_plan.upgrade_methods import preferred_method
+from planner.engine.change_plan.operations.upgrade_methods import preferred_method
 from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import Names, PartIndex, Position, names_at, part_at

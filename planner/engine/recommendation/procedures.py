@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Sequence
 
 from planner.engine.change_plan import Task, change_plan
-from planner.engine.change_plan.differences import Difference, differences
-from planner.engine.change_plan.lun_replacement import lun_shortfall, replacement_lun
-from planner.engine.change_plan.routines import Routine
+from planner.engine.change_plan.effects.vm_files import FIXED_AT_CREATION
+from planner.engine.change_plan.operations.differences import Difference, differences
+from planner.engine.change_plan.operations.lun_replacement import lun_shortfall, replacement_lun
+from planner.engine.change_plan.operations.routines import Routine
 from planner.engine.change_plan.starting_point import starting_point
-from planner.engine.change_plan.vm_files import FIXED_AT_CREATION
 from planner.engine.change_plan.work import Manual
 from planner.engine.core.plan import Plan
 from planner.engine.recommendation.trial import Trial

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from django.db import transaction
 
-from planner.engine.change_plan.differences import differences
+from planner.engine.change_plan.operations.differences import differences
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.designer.answered_facts import split_answers, with_answers

@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import date
 
 from planner.engine.change_plan import ProjectDates
-from planner.engine.change_plan.dating import dated_tasks, entered_days
+from planner.engine.change_plan.schedule.dating import dated_tasks, entered_days
 from planner.engine.core.plan import Plan
 from planner.models import Plan as PlanRow
 from planner.services.build_records import records_of

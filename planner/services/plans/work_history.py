@@ -10,8 +10,8 @@ from functools import lru_cache
 from itertools import count
 from typing import NamedTuple
 
-from planner.engine.change_plan.outline import Outline, outline, without_annotations
-from planner.engine.change_plan.work_map import SAME_WORK, WorkMap
+from planner.engine.change_plan.edits.outline import Outline, outline, without_annotations
+from planner.engine.change_plan.edits.work_map import SAME_WORK, WorkMap
 from planner.engine.core.running.device_ids import DevicePath, device_predecessors
 from planner.engine.core.sections import section_of
 from planner.models import Plan as PlanRow, SectionDocument

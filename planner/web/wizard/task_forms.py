@@ -7,10 +7,11 @@ from itertools import count
 from django import forms
 from django.http import QueryDict
 
-from planner.engine.change_plan import Task, change_plan, editing
-from planner.engine.change_plan.keys import own_key
+from planner.engine.change_plan import Task, change_plan
+from planner.engine.change_plan.edits import editing
+from planner.engine.change_plan.edits.keys import own_key
+from planner.engine.change_plan.edits.own_edits import STATED_DOWNTIMES, statable_downtimes
 from planner.engine.change_plan.model import DOWNTIME_LABELS, Downtime
-from planner.engine.change_plan.own_edits import STATED_DOWNTIMES, statable_downtimes
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.typed_times import read_minutes
 from planner.engine.schema import OwnTask, OwnWork, TaskEdit

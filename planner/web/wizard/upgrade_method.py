@@ -13,7 +13,10 @@ from django.shortcuts import redirect
 from django.views.decorators.http import require_http_methods
 
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.upgrade_methods import in_place_obstacle, reinstallation_reasons
+from planner.engine.change_plan.operations.upgrade_methods import (
+    in_place_obstacle,
+    reinstallation_reasons,
+)
 from planner.engine.change_plan.upgrade_summary import method_statement, upgrade_rounds
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan

@@ -8,8 +8,8 @@ from django.http import Http404, HttpResponse, QueryDict
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
+from planner.engine.change_plan.effects.vm_files import vm_volumes
 from planner.engine.change_plan.guesses import FACT_BY_KEY
-from planner.engine.change_plan.vm_files import vm_volumes
 from planner.engine.core.paths import Names, find_value, path
 from planner.engine.core.plan import Plan
 from planner.engine.designer.answered_facts import with_answers

@@ -4,7 +4,7 @@ from calendar import Calendar
 from datetime import date, timedelta
 from typing import NamedTuple
 
-from planner.engine.change_plan.timetable import date_range
+from planner.engine.change_plan.schedule.timetable import date_range
 from planner.engine.core.dates.maintenance_window import weekday_numbers
 from planner.engine.core.dates.public_holidays import public_holidays
 from planner.engine.core.dates.working_days import (

@@ -9,7 +9,7 @@ import pytest
 import clusterwright
 from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
 from planner.engine.change_plan.build_obstacle import build_obstacle
-from planner.engine.change_plan.deadlines import missed_deadlines
+from planner.engine.change_plan.schedule.deadlines import missed_deadlines
 from planner.engine.core.paths import with_value
 from planner.engine.documents import register_sheets
 from planner.engine.documents.build_steps import steps

@@ -7,8 +7,8 @@ from functools import cache
 import pytest
 
 from planner.engine.change_plan import change_plan, dated_tasks
-from planner.engine.change_plan.durations import MINUTES
-from planner.engine.change_plan.timetable import date_range
+from planner.engine.change_plan.schedule.durations import MINUTES
+from planner.engine.change_plan.schedule.timetable import date_range
 from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import date, storage_size
 from planner.engine.documents.chapters.host_states import failover_notice

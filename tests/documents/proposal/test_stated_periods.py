@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import ProjectDates, dated_tasks
-from planner.engine.change_plan.deadlines import missed_deadlines
+from planner.engine.change_plan.schedule.deadlines import missed_deadlines
 from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.proposal.dated_work import option_work
 from planner.engine.documents.proposal.english.deadlines import summarize_support_gap

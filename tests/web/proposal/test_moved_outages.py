@@ -8,7 +8,7 @@ import pytest
 from django.db.models import QuerySet
 from django.urls import reverse
 
-from planner.engine.change_plan.timetable import date_range
+from planner.engine.change_plan.schedule.timetable import date_range
 from planner.engine.core.text import formatting
 from planner.engine.former_wording.task_days import read_days
 from planner.engine.offers import offer_json

@@ -9,7 +9,8 @@ import pypdf
 import pytest
 from django.urls import reverse
 
-from planner.engine.change_plan import dated_tasks, dating, scheduler
+from planner.engine.change_plan import dated_tasks
+from planner.engine.change_plan.schedule import dating, scheduler
 from planner.engine.core.dates.working_days import DAY
 from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import date

@@ -4,7 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.change_plan import change_plan, dating
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.schedule import dating
 from planner.engine.designer.planned_changes import add_node
 from planner.engine.documents.proposal.english import change_summary
 from planner.engine.documents.proposal.preparation import prepare

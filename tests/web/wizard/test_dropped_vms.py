@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.effects.states import edited
 from planner.engine.change_plan.new_cluster.states import clusters_after
-from planner.engine.change_plan.states import edited
 from planner.engine.core.workload.vms import total_load
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project

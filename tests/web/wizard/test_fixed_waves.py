@@ -7,7 +7,7 @@ from django.utils import timezone
 
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.states import edited
+from planner.engine.change_plan.effects.states import edited
 from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.schema import OwnStep, OwnTask, StepNote, TaskEdit
 from planner.models import Plan as PlanRow, StepRecord

@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.keys import own_key
+from planner.engine.change_plan.edits.keys import own_key
 from planner.engine.schema import MaintenanceWindow, OwnStep, OwnTask, OwnWork, TaskEdit
 from planner.services.plans.today import create_project
 from tests.change_plan.own_work import with_work

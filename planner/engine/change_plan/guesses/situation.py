@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from planner.engine.analysis.capacity.owned_licenses import cores_for_growth
-from planner.engine.change_plan.array_claims import drains_for_claim
+from planner.engine.change_plan.effects.array_claims import drains_for_claim
 from planner.engine.change_plan.model import Task
 from planner.engine.change_plan.planning import change_plan
 from planner.engine.change_plan.starting_point import as_change

@@ -6,13 +6,13 @@ from planner.engine.analysis.connections.storage_paths import paths_to
 from planner.engine.analysis.failures.room_conditions import assumes_internet_lines
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.placement.processors import Mismatch, processor_mismatches
+from planner.engine.change_plan.effects.live_paths import reached_ports
+from planner.engine.change_plan.effects.vm_files import unlocated_vms
 from planner.engine.change_plan.guesses.situation import Situation
-from planner.engine.change_plan.live_paths import reached_ports
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.change_plan.repairs import prepared_cluster
+from planner.engine.change_plan.operations.repairs import prepared_cluster
 from planner.engine.change_plan.shared_space import space_assumptions
 from planner.engine.change_plan.starting_point import starting_point
-from planner.engine.change_plan.vm_files import unlocated_vms
 from planner.engine.change_plan.work import BuildCluster, CableArray
 from planner.engine.core.editing.assumptions import has_assumed_growth
 from planner.engine.core.hardware.rooms import site_noun

@@ -3,7 +3,11 @@
 from collections.abc import Sequence
 
 from planner.engine.analysis.placement.model import vm_instances
-from planner.engine.change_plan.differences import Difference
+from planner.engine.change_plan.effects.vm_versions import (
+    MIN_DYNAMIC_MODE_VERSION,
+    has_dynamic_mode,
+    vms_needing_sse42,
+)
 from planner.engine.change_plan.kept_hosts.work import EnableCompatibility, FailoverTests
 from planner.engine.change_plan.model import ChangePlan, Task
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
@@ -12,12 +16,8 @@ from planner.engine.change_plan.new_cluster.old_hosts import (
     hosts_of,
     processor_cause,
 )
-from planner.engine.change_plan.operations import COMPATIBILITY_MODE
-from planner.engine.change_plan.vm_versions import (
-    MIN_DYNAMIC_MODE_VERSION,
-    has_dynamic_mode,
-    vms_needing_sse42,
-)
+from planner.engine.change_plan.operations.differences import Difference
+from planner.engine.change_plan.operations.from_differences import COMPATIBILITY_MODE
 from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.schema import Vm

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.engine.change_plan.effect import Effect, stopping
+from planner.engine.change_plan.effects.effect import Effect, stopping
 from planner.engine.change_plan.kept_hosts.site import Site
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from planner.engine.change_plan.model import Confirmation

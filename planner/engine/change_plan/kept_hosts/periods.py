@@ -7,8 +7,8 @@ from typing import Any, get_args
 
 from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.change_plan.kept_hosts.sides import Side, SideName
+from planner.engine.change_plan.schedule.timetable import date_range
 from planner.engine.change_plan.task import Task, first_day_of, last_day_of, task_numbers
-from planner.engine.change_plan.timetable import date_range
 from planner.engine.core.text.formatting import pluralize
 from planner.engine.core.text.name_ranges import natural_sorted
 

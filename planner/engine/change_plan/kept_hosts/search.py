@@ -10,7 +10,7 @@ from functools import partial
 from itertools import islice
 from typing import NamedTuple
 
-from planner.engine.change_plan.domain_outages import vital_controllers
+from planner.engine.change_plan.effects.domain_outages import vital_controllers
 from planner.engine.change_plan.kept_hosts.site import Site
 from planner.engine.change_plan.kept_hosts.state import Emptying, State
 from planner.engine.change_plan.kept_hosts.wave_queue import Sorting, WaveQueue, names_of

@@ -4,14 +4,14 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from planner.engine.analysis.placement.model import node_room, node_rooms, vm_instances
-from planner.engine.change_plan.domain_outages import controller_vms, stops_all_controllers
+from planner.engine.change_plan.effects.domain_outages import controller_vms, stops_all_controllers
+from planner.engine.change_plan.effects.vm_versions import SOURCE_VERSIONS
 from planner.engine.change_plan.kept_hosts.fit import placed
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
 from planner.engine.change_plan.new_cluster.host_moves import host_moves
 from planner.engine.change_plan.new_cluster.old_hosts import hosts_of, processor_cause
 from planner.engine.change_plan.new_cluster.wave_names import numbered_names
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
-from planner.engine.change_plan.vm_versions import SOURCE_VERSIONS
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts
 from planner.engine.core.workload.vm_origins import migrated_rows

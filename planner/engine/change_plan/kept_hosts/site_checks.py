@@ -4,12 +4,12 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.capacity.array_space import array_spaces
 from planner.engine.analysis.unnamed_vms import describe_vms
+from planner.engine.change_plan.effects.vm_versions import vms_needing_sse42
 from planner.engine.change_plan.kept_hosts.compatibility import vms_kept_running
 from planner.engine.change_plan.kept_hosts.immovable_vms import MAX_NAMES, immovable_vms
 from planner.engine.change_plan.kept_hosts.storage_obstacles import needed_space_gib
 from planner.engine.change_plan.kept_hosts.work import EmptyHost, HostMove, ReuseHost
 from planner.engine.change_plan.model import ChangePlan, Confirmation
-from planner.engine.change_plan.vm_versions import vms_needing_sse42
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.running.kept_hosts import kept_hosts

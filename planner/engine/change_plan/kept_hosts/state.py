@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from planner.engine.analysis.placement.model import PARTS_OF_A_GIB
-from planner.engine.change_plan.domain_outages import TEMPORARY_CONTROLLER_GIB
+from planner.engine.change_plan.effects.domain_outages import TEMPORARY_CONTROLLER_GIB
 from planner.engine.change_plan.kept_hosts.fit import fits, placed, survives_failure
 from planner.engine.change_plan.kept_hosts.site import NO_HOST, Site
 from planner.engine.change_plan.kept_hosts.work import HostMove

@@ -4,9 +4,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from planner.engine.change_plan.domain_outages import any_wave_stops_domain
-from planner.engine.change_plan.durations import MINUTES, host_move_minutes
-from planner.engine.change_plan.effect import Effect
+from planner.engine.change_plan.effects.domain_outages import any_wave_stops_domain
+from planner.engine.change_plan.effects.effect import Effect
 from planner.engine.change_plan.kept_hosts.compatibility import restarts
 from planner.engine.change_plan.kept_hosts.course import Course, Turn
 from planner.engine.change_plan.kept_hosts.effects import emptying_effect
@@ -22,8 +21,9 @@ from planner.engine.change_plan.model import Task
 from planner.engine.change_plan.new_cluster.host_effects import EMPTIED, UNDISTURBED
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.wave_timing import rounded_minutes
+from planner.engine.change_plan.operations.validation import full_validation
+from planner.engine.change_plan.schedule.durations import MINUTES, host_move_minutes
 from planner.engine.change_plan.task_list import TaskList
-from planner.engine.change_plan.validation import full_validation
 from planner.engine.change_plan.work import AddTemporaryController, BuildCluster, RetireHosts, Work
 from planner.engine.core.text.formatting import join_names
 from planner.engine.vm_moves.choices import choices_of, source_platform

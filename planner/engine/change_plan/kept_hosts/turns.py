@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from planner.engine.change_plan.edits.own_order import rearranged
 from planner.engine.change_plan.kept_hosts.course import Course, ImpossibleTurnError
 from planner.engine.change_plan.kept_hosts.refusals import (
     dead_end_reason,
@@ -17,7 +18,6 @@ from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.moves import wave_of
 from planner.engine.change_plan.new_cluster.waves import with_dates_and_pilot
 from planner.engine.change_plan.order_reasons import PILOT_FIRST
-from planner.engine.change_plan.own_order import rearranged
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan
 

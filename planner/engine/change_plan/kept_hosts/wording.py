@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.engine.analysis.unnamed_vms import describe_vms
-from planner.engine.change_plan.domain_outages import stops_all_controllers
+from planner.engine.change_plan.effects.domain_outages import stops_all_controllers
 from planner.engine.change_plan.kept_hosts.sides import Side, Sides
 from planner.engine.change_plan.kept_hosts.work import (
     EmptyHost,

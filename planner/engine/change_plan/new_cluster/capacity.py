@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from planner.engine.analysis.capacity.guessed_demands import eased
 from planner.engine.analysis.placement.model import PARTS_OF_A_GIB, node_rooms, vm_instances
-from planner.engine.change_plan.effect import Effect, undecided
+from planner.engine.change_plan.effects.effect import Effect, undecided
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan

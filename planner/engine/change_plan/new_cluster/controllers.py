@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from planner.engine.analysis.unnamed_vms import describe_vms
-from planner.engine.change_plan.domain_outages import controller_vms, is_domain_safe
+from planner.engine.change_plan.effects.domain_outages import controller_vms, is_domain_safe
 from planner.engine.change_plan.model import Confirmation
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.core.plan import Plan

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.change_plan.confirmations import vm_versions
-from planner.engine.change_plan.effect import Effect, stopping, undecided
+from planner.engine.change_plan.effects.effect import Effect, stopping, undecided
 from planner.engine.change_plan.model import Confirmation
 from planner.engine.change_plan.new_cluster.dropped_vms import dropped_vms, guessed_vms
 from planner.engine.change_plan.new_cluster.methods import (

@@ -4,6 +4,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
 from datetime import date
 
+from planner.engine.change_plan.edits.own_order import rearranged
 from planner.engine.change_plan.kept_hosts.turns import planned_turns
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.states import old_cluster
@@ -11,7 +12,6 @@ from planner.engine.change_plan.new_cluster.successors import vm_successors
 from planner.engine.change_plan.new_cluster.volumes import ReusedVolumes, reused_volumes
 from planner.engine.change_plan.new_cluster.wave_names import MIGRATION_STEP, PILOT, PILOT_STEP
 from planner.engine.change_plan.new_cluster.waves import migration_waves
-from planner.engine.change_plan.own_order import rearranged
 from planner.engine.change_plan.starting_point import starting_point
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.editing.rename_detection import find_renames, follow_path, moved_paths

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from planner.engine.analysis.unnamed_vms import unnamed_vms
-from planner.engine.change_plan.domain_outages import any_wave_stops_domain
+from planner.engine.change_plan.effects.domain_outages import any_wave_stops_domain
 from planner.engine.change_plan.kept_hosts.effects import order_assumptions
 from planner.engine.change_plan.kept_hosts.obstacles import obstacles
 from planner.engine.change_plan.kept_hosts.refusals import remedies

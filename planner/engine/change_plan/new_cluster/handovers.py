@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.waves import ORDER
+from planner.engine.change_plan.effects.vm_files import vm_volumes
 from planner.engine.change_plan.model import Task
 from planner.engine.change_plan.new_cluster.copying import vm_data_gib
 from planner.engine.change_plan.new_cluster.methods import cause_for_all
@@ -13,7 +14,6 @@ from planner.engine.change_plan.new_cluster.moves import VmMove, has_guessed_pla
 from planner.engine.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.engine.change_plan.new_cluster.wave_names import unused_name
 from planner.engine.change_plan.shared_space import SharedSpace, short_for_copies
-from planner.engine.change_plan.vm_files import vm_volumes
 from planner.engine.change_plan.work import VolumeChange
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

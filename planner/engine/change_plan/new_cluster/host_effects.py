@@ -4,7 +4,13 @@ from collections.abc import Iterator, Sequence
 
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.unnamed_vms import describe_vms
-from planner.engine.change_plan.effect import Effect
+from planner.engine.change_plan.effects.effect import Effect
+from planner.engine.change_plan.effects.vm_versions import (
+    SOURCE_VERSIONS,
+    drops_old_versions,
+    knows_all_versions,
+    vms_needing_sse42,
+)
 from planner.engine.change_plan.model import Confirmation
 from planner.engine.change_plan.new_cluster.controllers import controller_confirmations
 from planner.engine.change_plan.new_cluster.effects import COMPATIBLE, MOVABLE_VMS, UNTIL_FIRST_MOVE
@@ -19,12 +25,6 @@ from planner.engine.change_plan.new_cluster.old_hosts import (
     processor_cause,
 )
 from planner.engine.change_plan.new_cluster.wording import STOP_REASONS
-from planner.engine.change_plan.vm_versions import (
-    SOURCE_VERSIONS,
-    drops_old_versions,
-    knows_all_versions,
-    vms_needing_sse42,
-)
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import other_nodes

@@ -6,6 +6,7 @@ from itertools import product
 
 from planner.engine.analysis.placement.processors import is_known_to_accept
 from planner.engine.analysis.plan_field import PlanField
+from planner.engine.change_plan.effects.vm_versions import can_import
 from planner.engine.change_plan.new_cluster.old_hosts import (
     cause_on_all_hosts,
     hosts_of,
@@ -13,7 +14,6 @@ from planner.engine.change_plan.new_cluster.old_hosts import (
     processor_cause,
 )
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
-from planner.engine.change_plan.vm_versions import can_import
 from planner.engine.core.hardware.known_hardware.processors import generation_of, vendor_of
 from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan

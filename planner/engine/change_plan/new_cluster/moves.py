@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.waves import DOMAIN_CONTROLLERS, MoveGroup, is_domain_controller
+from planner.engine.change_plan.effects.vm_files import unlocated_vms, vm_volumes
 from planner.engine.change_plan.new_cluster.copying import data_gib
 from planner.engine.change_plan.new_cluster.dropped_vms import retired_vms
 from planner.engine.change_plan.new_cluster.methods import cause_for_all, cause_for_vm
@@ -14,7 +15,6 @@ from planner.engine.change_plan.new_cluster.successors import vm_successors
 from planner.engine.change_plan.new_cluster.volumes import ReusedVolumes
 from planner.engine.change_plan.new_cluster.wave_members import WaveMember
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
-from planner.engine.change_plan.vm_files import unlocated_vms, vm_volumes
 from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.name_ranges import natural_sorted

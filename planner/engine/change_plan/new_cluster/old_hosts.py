@@ -5,8 +5,8 @@ from itertools import product
 from typing import Literal
 
 from planner.engine.analysis.placement.processors import is_known_to_accept
+from planner.engine.change_plan.effects.vm_versions import SOURCE_VERSIONS, vms_needing_sse42
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
-from planner.engine.change_plan.vm_versions import SOURCE_VERSIONS, vms_needing_sse42
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.hardware.known_hardware.processors import generation_of, vendor_of
 from planner.engine.core.plan import Plan

@@ -23,7 +23,7 @@ from planner.engine.change_plan.new_cluster.wave_timing import (
     WAVE_MINUTES,
     minutes_per_vm,
 )
-from planner.engine.change_plan.timetable import USABLE_SHARE
+from planner.engine.change_plan.schedule.timetable import USABLE_SHARE
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.quantities import GB_PER_GIB

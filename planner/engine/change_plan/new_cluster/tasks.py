@@ -11,15 +11,16 @@ from planner.engine.analysis.new_cluster import clashes
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.analysis.recovery import replicated_vms
 from planner.engine.analysis.unnamed_vms import unnamed_vms
-from planner.engine.change_plan.backlog import Backlog, cluster_name, device_name
 from planner.engine.change_plan.confirmations import (
     array_speeds,
     routine_assumptions,
     vendor_support,
 )
-from planner.engine.change_plan.domain_outages import any_wave_stops_domain
-from planner.engine.change_plan.effect import Effect
-from planner.engine.change_plan.leftover_data import other_data_gib
+from planner.engine.change_plan.effects.domain_outages import any_wave_stops_domain
+from planner.engine.change_plan.effects.effect import Effect
+from planner.engine.change_plan.effects.simulation import manual_effect, update_effect
+from planner.engine.change_plan.effects.states import edited
+from planner.engine.change_plan.effects.vm_versions import version_update
 from planner.engine.change_plan.model import ChangePlan, NewCluster, Task
 from planner.engine.change_plan.new_cluster.capacity import NewMemory
 from planner.engine.change_plan.new_cluster.controllers import except_controllers
@@ -42,17 +43,16 @@ from planner.engine.change_plan.new_cluster.states import (
 from planner.engine.change_plan.new_cluster.volumes import ReusedVolumes, reused_volumes
 from planner.engine.change_plan.new_cluster.waves import in_own_order, migration_waves
 from planner.engine.change_plan.new_cluster.wording import PILOT_REASON
-from planner.engine.change_plan.operations import add_domain_controllers
-from planner.engine.change_plan.replication import AddReplicaBroker, ended_replication
-from planner.engine.change_plan.routines import ExpandArray, Routine, SplitStack
+from planner.engine.change_plan.operations.backlog import Backlog, cluster_name, device_name
+from planner.engine.change_plan.operations.from_differences import add_domain_controllers
+from planner.engine.change_plan.operations.leftover_data import other_data_gib
+from planner.engine.change_plan.operations.replication import AddReplicaBroker, ended_replication
+from planner.engine.change_plan.operations.routines import ExpandArray, Routine, SplitStack
+from planner.engine.change_plan.operations.temporary_vlans import temporary_vlans
 from planner.engine.change_plan.shared_cabling import recabled, recabling_effect, shared_cabling
 from planner.engine.change_plan.shared_space import shortfalls, with_interim_volumes
-from planner.engine.change_plan.simulation import manual_effect, update_effect
 from planner.engine.change_plan.starting_point import StartingPoint
-from planner.engine.change_plan.states import edited
 from planner.engine.change_plan.task_list import TaskList, tpm_vms
-from planner.engine.change_plan.temporary_vlans import temporary_vlans
-from planner.engine.change_plan.vm_versions import version_update
 from planner.engine.change_plan.work import (
     AddTemporaryController,
     BuildCluster,

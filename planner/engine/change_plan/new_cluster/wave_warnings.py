@@ -8,7 +8,7 @@ from planner.engine.change_plan.model import ChangePlan
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.packing import window_hours, windows_per_week
 from planner.engine.change_plan.new_cluster.shared_disks import separated_vms, separation_message
-from planner.engine.change_plan.timetable import USABLE_SHARE
+from planner.engine.change_plan.schedule.timetable import USABLE_SHARE
 from planner.engine.change_plan.work import PrepareMigration
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import join_names, pluralize

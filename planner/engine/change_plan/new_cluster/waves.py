@@ -12,6 +12,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 
+from planner.engine.change_plan.edits.own_order import rearranged
 from planner.engine.change_plan.new_cluster.copying import copy_rate, estimated_rate
 from planner.engine.change_plan.new_cluster.handovers import handovers
 from planner.engine.change_plan.new_cluster.host_moves import host_moves
@@ -40,7 +41,6 @@ from planner.engine.change_plan.new_cluster.wave_names import (
     numbered_names,
     unused_name,
 )
-from planner.engine.change_plan.own_order import rearranged
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.schema import FixedWave

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.effects.vm_versions import can_import
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.change_plan.vm_versions import can_import
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.documents.build_steps.model import DESK, Step, once, run
 from planner.engine.documents.build_steps.name_lists import awaits_nodes

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from planner.engine.change_plan import ChangePlan, Task
-from planner.engine.change_plan.timetable import milestone_days
+from planner.engine.change_plan.schedule.timetable import milestone_days
 from planner.engine.change_plan.work import (
     BuildCluster,
     InstallArray,

@@ -9,10 +9,10 @@ from dataclasses import replace
 from planner.engine.analysis.capacity.storage_need import sizes_after_retirement
 from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.change_plan import ChangePlan, change_plan
+from planner.engine.change_plan.effects.vm_versions import can_import
 from planner.engine.change_plan.kept_hosts.work import EnableCompatibility, ReuseHost
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.old_hosts import may_have_replicas
-from planner.engine.change_plan.vm_versions import can_import
 from planner.engine.change_plan.work import AddTemporaryController, BuildCluster, RetireHosts, Work
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan, at_least

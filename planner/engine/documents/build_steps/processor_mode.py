@@ -6,7 +6,10 @@ else, and for older VMs, the mode hides instructions that some guests need to st
 
 from collections.abc import Iterator
 
-from planner.engine.change_plan.vm_versions import MIN_DYNAMIC_MODE_VERSION, has_dynamic_mode
+from planner.engine.change_plan.effects.vm_versions import (
+    MIN_DYNAMIC_MODE_VERSION,
+    has_dynamic_mode,
+)
 from planner.engine.core.plan import Plan
 from planner.engine.core.workload.guest_os import parse_guest_os
 from planner.engine.documents.build_steps.command_line import block

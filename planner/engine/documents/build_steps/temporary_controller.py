@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.engine.change_plan.domain_outages import TEMPORARY_CONTROLLER_GIB
+from planner.engine.change_plan.effects.domain_outages import TEMPORARY_CONTROLLER_GIB
 from planner.engine.change_plan.model import ChangePlan, Task
 from planner.engine.change_plan.work import AddTemporaryController
 from planner.engine.core.text.formatting import gib

@@ -7,7 +7,7 @@ A *group* is one entry of that data: the settings that identical VMs share, and 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
-from planner.engine.change_plan.vm_versions import has_dynamic_mode
+from planner.engine.change_plan.effects.vm_versions import has_dynamic_mode
 from planner.engine.core.hardware.host_ports import vm_switches
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.text.formatting import join_names

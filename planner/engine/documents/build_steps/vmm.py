@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from planner.engine.change_plan.model import ChangePlan
-from planner.engine.change_plan.vmm import uses_vmm, vmm_requirement
+from planner.engine.change_plan.operations.vmm import uses_vmm, vmm_requirement
 from planner.engine.core.plan import Plan
 from planner.engine.documents.build_steps.model import Step, once
 from planner.engine.documents.content.steps import Caution

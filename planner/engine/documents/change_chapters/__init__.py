@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.replication import REPLICA_KINDS
+from planner.engine.change_plan.operations.replication import REPLICA_KINDS
 from planner.engine.core.plan import Plan
 from planner.engine.documents.build_steps.beside_cluster import replaces_cluster
 from planner.engine.documents.change_chapters.approval_page import approval_page

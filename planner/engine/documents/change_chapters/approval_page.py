@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from planner.engine.change_plan import ChangePlan, change_plan, dated_tasks
-from planner.engine.change_plan.domain_outages import domain_condition
+from planner.engine.change_plan.effects.domain_outages import domain_condition
 from planner.engine.change_plan.model import task_numbers
 from planner.engine.change_plan.remaining_findings import after_work
+from planner.engine.change_plan.schedule.waits import wait_statements
 from planner.engine.change_plan.upgrade_summary import method_statement
-from planner.engine.change_plan.waits import wait_statements
 from planner.engine.core.plan import Plan
 from planner.engine.documents.change_chapters.phrases import describe_change
 from planner.engine.documents.chapters.configuration import rows_table

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from planner.engine.change_plan import ChangePlan, Task
 from planner.engine.change_plan.drawing import task_drawing
 from planner.engine.change_plan.model import task_numbers
-from planner.engine.change_plan.waits import removals_after_trial
+from planner.engine.change_plan.schedule.waits import removals_after_trial
 from planner.engine.core.text.formatting import and_list, hours
 from planner.engine.documents.change_chapters.folding.alignment import align
 from planner.engine.documents.change_chapters.folding.turns import (

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from planner.engine.change_plan import change_plan, dated_tasks
-from planner.engine.change_plan.keys import TYPED_REPAIR
+from planner.engine.change_plan.edits.keys import TYPED_REPAIR
 from planner.engine.change_plan.model import task_numbers
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan, at_least

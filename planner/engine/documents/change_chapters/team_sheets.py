@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 from planner.engine.analysis.network_atc import uses_network_atc
 from planner.engine.change_plan import ChangePlan, Task, change_plan
+from planner.engine.change_plan.effects.states import with_changed_nodes
 from planner.engine.change_plan.starting_point import with_labels
-from planner.engine.change_plan.states import with_changed_nodes
 from planner.engine.change_plan.upgrade_summary import is_in_place
 from planner.engine.change_plan.work import ExtendVolumes
 from planner.engine.core.caching import once_per_plan

@@ -6,9 +6,9 @@ Commands run on ``Step.nodes``. A step without nodes is done at the place ``Step
 
 from collections.abc import Iterable
 
-from planner.engine.change_plan.keys import whole_task_key
+from planner.engine.change_plan.edits.keys import whole_task_key
+from planner.engine.change_plan.edits.outline import recorded_names
 from planner.engine.change_plan.model import Task
-from planner.engine.change_plan.outline import recorded_names
 from planner.engine.change_plan.work import Own
 from planner.engine.core.plan import Plan
 from planner.engine.documents import build_steps

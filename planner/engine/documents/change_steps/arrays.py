@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.engine.analysis.connections.storage_paths import array_cables, network_of
-from planner.engine.change_plan.live_paths import reached_ports
+from planner.engine.change_plan.effects.live_paths import reached_ports
 from planner.engine.change_plan.model import Task, task_numbers
 from planner.engine.change_plan.work import AddArray, ArrayPortChange, CableArray, RemoveArray
 from planner.engine.core.paths import copy_value, find_item

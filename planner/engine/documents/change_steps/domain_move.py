@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.engine.change_plan.routines import MoveDomain
+from planner.engine.change_plan.operations.routines import MoveDomain
 from planner.engine.documents.build_steps.leaving import health_check
 from planner.engine.documents.build_steps.model import DESK, Step, once
 from planner.engine.documents.build_steps.plan_terms import uses_s2d

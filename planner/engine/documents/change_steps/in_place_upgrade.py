@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.engine.change_plan.upgrade_methods import teams_to_remove
+from planner.engine.change_plan.operations.upgrade_methods import teams_to_remove
 from planner.engine.change_plan.work import UpgradeWindows
 from planner.engine.core.dates.lifecycle import FUNCTIONAL_LEVELS
 from planner.engine.core.plan import at_least

@@ -5,7 +5,7 @@ from dataclasses import replace
 from itertools import pairwise
 
 from planner.engine.analysis.network_atc import uses_network_atc
-from planner.engine.change_plan.waits import removals_after_trial
+from planner.engine.change_plan.schedule.waits import removals_after_trial
 from planner.engine.change_plan.work import (
     AddNode,
     RaiseFunctionalLevel,

@@ -7,8 +7,8 @@ from typing import Any
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.model import ChangePlan, Task
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.change_plan.replication import AddReplicaBroker
-from planner.engine.change_plan.routines import MoveDomain
+from planner.engine.change_plan.operations.replication import AddReplicaBroker
+from planner.engine.change_plan.operations.routines import MoveDomain
 from planner.engine.change_plan.work import (
     AddNode,
     CableArray,

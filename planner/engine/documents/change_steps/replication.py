@@ -7,8 +7,8 @@ from planner.engine.analysis.new_replicas import newly_replicated
 from planner.engine.analysis.placement.model import instance_names
 from planner.engine.analysis.recovery import replicated_vms
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.change_plan.repairs import prepared_cluster
-from planner.engine.change_plan.replication import AddReplicaBroker, SetUpReplica
+from planner.engine.change_plan.operations.repairs import prepared_cluster
+from planner.engine.change_plan.operations.replication import AddReplicaBroker, SetUpReplica
 from planner.engine.core.plan import Plan
 from planner.engine.documents.build_steps import recovery
 from planner.engine.documents.build_steps.guesses import blank_label

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.engine.change_plan.routines import (
+from planner.engine.change_plan.operations.routines import (
     AddRoute,
     AddWitnessSite,
     AdjustSettings,

@@ -4,9 +4,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from planner.engine.analysis.placement.live_migration import can_live_migrate
-from planner.engine.change_plan.differences import Difference, differences
-from planner.engine.change_plan.operations import COMPATIBILITY_MODE
-from planner.engine.change_plan.vm_versions import MIN_DYNAMIC_MODE_VERSION, has_dynamic_mode
+from planner.engine.change_plan.effects.vm_versions import (
+    MIN_DYNAMIC_MODE_VERSION,
+    has_dynamic_mode,
+)
+from planner.engine.change_plan.operations.differences import Difference, differences
+from planner.engine.change_plan.operations.from_differences import COMPATIBILITY_MODE
 from planner.engine.change_plan.work import ChangeSettings, Manual, VisitNode
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Plan, at_least

@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from planner.engine.change_plan.lun_replacement import replacement_lun
 from planner.engine.change_plan.model import Task
+from planner.engine.change_plan.operations.lun_replacement import replacement_lun
 from planner.engine.change_plan.work import MoveStorage
 from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import with_value

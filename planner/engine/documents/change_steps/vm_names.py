@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from planner.engine.change_plan.repairs import prepared_cluster
+from planner.engine.change_plan.operations.repairs import prepared_cluster
 from planner.engine.documents.build_steps.guesses import derived
 from planner.engine.documents.change_steps.blanks import individual_vms, with_guesses
 from planner.engine.documents.change_steps.transition import Transition

@@ -2,8 +2,11 @@
 
 from collections.abc import Iterator
 
-from planner.engine.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
+from planner.engine.change_plan.operations.config_store import (
+    READ_CONFIG_STORE,
+    may_have_config_store,
+)
 from planner.engine.core.plan import Plan
 from planner.engine.documents.build_steps.command_line import Code, block
 from planner.engine.documents.build_steps.model import Step, once, run

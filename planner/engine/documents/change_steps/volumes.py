@@ -5,7 +5,10 @@ from dataclasses import replace
 from functools import partial
 
 from planner.engine.analysis.resiliency import resiliency_to_build
-from planner.engine.change_plan.config_store import READ_CONFIG_STORE, may_have_config_store
+from planner.engine.change_plan.operations.config_store import (
+    READ_CONFIG_STORE,
+    may_have_config_store,
+)
 from planner.engine.change_plan.work import AddDrives, AddVolumes, ExtendVolumes
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.added_parts import increase

@@ -6,8 +6,8 @@ from itertools import takewhile
 
 from planner.engine.change_plan import ChangePlan, Task, dated_tasks
 from planner.engine.change_plan.build_obstacle import build_obstacle
-from planner.engine.change_plan.domain_outages import domain_condition
-from planner.engine.change_plan.waits import wait_statements
+from planner.engine.change_plan.effects.domain_outages import domain_condition
+from planner.engine.change_plan.schedule.waits import wait_statements
 from planner.engine.change_plan.work import Own
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from planner.engine.change_plan.timetable import milestone_days
+from planner.engine.change_plan.schedule.timetable import milestone_days
 from planner.engine.documents.content.blocks import Strong, Text
 from planner.engine.documents.content.document_info import DocumentInfo
 

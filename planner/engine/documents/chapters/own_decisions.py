@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.engine.change_plan import ChangePlan, Task
+from planner.engine.change_plan.edits.optional_tests import OptionalTest
 from planner.engine.change_plan.model import task_numbers
-from planner.engine.change_plan.optional_tests import OptionalTest
 from planner.engine.documents.chapters.resilience import in_words
 from planner.engine.documents.content.blocks import Strong, Table, Text
 from planner.engine.documents.content.groups import join_groups

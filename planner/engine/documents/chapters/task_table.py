@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from planner.engine.change_plan import ChangePlan, Task
-from planner.engine.change_plan.deadlines import missed_deadlines
+from planner.engine.change_plan.schedule.deadlines import missed_deadlines
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import hours
 from planner.engine.documents.content.blocks import Callout, Heading, Table, TableCell, Tone

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from planner.engine.analysis.failures.phrases import by_number
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.domain_outages import first_domain_outage
+from planner.engine.change_plan.effects.domain_outages import first_domain_outage
 from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.hardware.name_resolution import uses_hosts_files
 from planner.engine.core.hardware.rooms import node_sites, site_noun

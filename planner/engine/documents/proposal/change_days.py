@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from planner.engine.change_plan import ProjectDates, Task, change_plan, dated_clusters
-from planner.engine.change_plan.window_groups import takes_window
+from planner.engine.change_plan.schedule.window_groups import takes_window
 from planner.engine.change_plan.work import BUILD_KINDS
 from planner.engine.core.plan import Plan
 from planner.engine.documents.proposal.visits import Visit, after_hours_days, visits_for

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from planner.engine.change_plan import ChangePlan, ProjectDates, change_plan, dated_clusters
-from planner.engine.change_plan.deadlines import MissedDeadline, missed_deadlines
+from planner.engine.change_plan.schedule.deadlines import MissedDeadline, missed_deadlines
 from planner.engine.change_plan.work import Kind
 from planner.engine.core.dates.project_dates import (
     OfferProgress,

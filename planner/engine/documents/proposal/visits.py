@@ -8,8 +8,8 @@ from typing import Literal, NamedTuple
 
 from planner.engine.change_plan import ChangePlan, Task
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.change_plan.waits import planned_waits
-from planner.engine.change_plan.work_clock import TASK_MINUTES_PER_DAY
+from planner.engine.change_plan.schedule.waits import planned_waits
+from planner.engine.change_plan.schedule.work_clock import TASK_MINUTES_PER_DAY
 from planner.engine.core.dates.maintenance_window import weekday_numbers
 from planner.engine.core.dates.working_days import SATURDAY
 from planner.engine.core.grouping import by_key

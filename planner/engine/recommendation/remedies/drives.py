@@ -6,8 +6,8 @@ from math import ceil
 
 from planner.engine.analysis.capacity.storage_pool import drive_roles, pool_drives
 from planner.engine.analysis.network_layout.networks import free_name
-from planner.engine.change_plan.node_effects import overfills_pool
-from planner.engine.change_plan.vm_files import reformatted_pool_volumes
+from planner.engine.change_plan.effects.node_effects import overfills_pool
+from planner.engine.change_plan.effects.vm_files import reformatted_pool_volumes
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import existing_device

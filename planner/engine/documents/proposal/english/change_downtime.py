@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from planner.engine.change_plan import ChangePlan
-from planner.engine.change_plan.domain_outages import domain_condition
+from planner.engine.change_plan.effects.domain_outages import domain_condition
 
 
 def client_downtime(work: ChangePlan) -> str:

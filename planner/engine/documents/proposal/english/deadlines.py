@@ -2,7 +2,7 @@
 
 import datetime
 
-from planner.engine.change_plan.deadlines import MissedDeadline
+from planner.engine.change_plan.schedule.deadlines import MissedDeadline
 from planner.engine.core.dates.lifecycle import SUPPORT
 from planner.engine.core.text.formatting import date
 from planner.engine.core.text.labels import version_name

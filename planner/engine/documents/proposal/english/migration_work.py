@@ -11,7 +11,7 @@ from planner.engine.change_plan.model import DOWNTIME_LABELS, task_numbers
 from planner.engine.change_plan.new_cluster.controllers import copied_controllers
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.old_hosts import may_have_replicas
-from planner.engine.change_plan.scheduler import needs_weekend
+from planner.engine.change_plan.schedule.scheduler import needs_weekend
 from planner.engine.core.dates.working_days import FRIDAY
 from planner.engine.core.text.formatting import and_list, date, hours
 from planner.engine.core.workload.vm_origins import has_only_physical, source_servers

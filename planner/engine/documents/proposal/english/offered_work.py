@@ -5,12 +5,12 @@ from dataclasses import replace
 
 from planner.engine.analysis.new_cluster import NEEDS_NEW_CLUSTER, new_cluster_cause
 from planner.engine.change_plan import ChangePlan, Task
-from planner.engine.change_plan.deadlines import MissedDeadline
-from planner.engine.change_plan.domain_outages import first_domain_outage
+from planner.engine.change_plan.effects.domain_outages import first_domain_outage
 from planner.engine.change_plan.kept_hosts.wording import TEST_RISK
-from planner.engine.change_plan.leftover_data import LeftoverData
 from planner.engine.change_plan.model import task_numbers
-from planner.engine.change_plan.waits import planned_trials, wait_statements
+from planner.engine.change_plan.operations.leftover_data import LeftoverData
+from planner.engine.change_plan.schedule.deadlines import MissedDeadline
+from planner.engine.change_plan.schedule.waits import planned_trials, wait_statements
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import gib, hours

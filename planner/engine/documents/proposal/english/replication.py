@@ -13,7 +13,7 @@ from planner.engine.analysis.recovery import (
     slow_links,
 )
 from planner.engine.change_plan import change_plan
-from planner.engine.change_plan.replication import REPLICA_KINDS
+from planner.engine.change_plan.operations.replication import REPLICA_KINDS
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, mbps, number
 from planner.engine.core.workload.vms import total_load

@@ -4,8 +4,8 @@ import datetime
 from collections.abc import Iterator
 from dataclasses import replace
 
-from planner.engine.change_plan.deadlines import MissedDeadline
-from planner.engine.change_plan.timetable import date_range
+from planner.engine.change_plan.schedule.deadlines import MissedDeadline
+from planner.engine.change_plan.schedule.timetable import date_range
 from planner.engine.core.dates.working_days import WorkingDays, closed_period, reason_of
 from planner.engine.core.grouping import by_key
 from planner.engine.core.text.formatting import join_names

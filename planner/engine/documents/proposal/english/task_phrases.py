@@ -11,7 +11,7 @@ from planner.engine.change_plan.kept_hosts.work import (
     ReuseHost,
 )
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
-from planner.engine.change_plan.timetable import date_range
+from planner.engine.change_plan.schedule.timetable import date_range
 from planner.engine.change_plan.upgrade_summary import describe_rounds
 from planner.engine.change_plan.work import BuildCluster, Kind, RetireHosts, VisitNode
 from planner.engine.core.dates.maintenance_window import WEEKDAYS

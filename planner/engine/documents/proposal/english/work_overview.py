@@ -4,8 +4,8 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from planner.engine.change_plan import ChangePlan
-from planner.engine.change_plan.domain_outages import domain_condition
-from planner.engine.change_plan.durations import unattended_minutes
+from planner.engine.change_plan.effects.domain_outages import domain_condition
+from planner.engine.change_plan.schedule.durations import unattended_minutes
 from planner.engine.core.text.formatting import and_list, date
 from planner.engine.documents.proposal.dated_work import OptionWork
 from planner.engine.documents.proposal.english.scope import client_hardware

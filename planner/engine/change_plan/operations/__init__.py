@@ -1,0 +1,1 @@
+"""Turns the differences between two clusters into operations."""

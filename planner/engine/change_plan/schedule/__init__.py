@@ -1,0 +1,1 @@
+"""Gives the ordered tasks their durations, windows and dates."""
