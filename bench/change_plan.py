@@ -16,8 +16,8 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import start_change, with_baseline
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.change_request import ChangeRequest, apply_request
-from planner.engine.designer.planned_changes import replace_servers
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.planned_changes import replace_servers
 from planner.engine.recommendation import recommend
 
 ROUNDS = 3

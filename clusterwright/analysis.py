@@ -97,7 +97,7 @@ def changes(
     """
     # These load the designer, the prices and the analysis.
     from planner.engine.change_plan.overview import change_overview
-    from planner.engine.designer.change_request import read_request
+    from planner.engine.designer.changes.change_request import read_request
     from planner.engine.recommendation.requested_change import plan_request
 
     plan = require_plan(plan)

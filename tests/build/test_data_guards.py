@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.designer.planned_changes import add_node, replace_array, replace_servers
+from planner.engine.designer.changes.planned_changes import add_node, replace_array, replace_servers
 from tests.build.engineer_on_site import CommandError, EngineerOnSite
 from tests.build.kits import KITS, small
 from tests.documents.change_steps.changes import sound

@@ -7,7 +7,7 @@ import pytest
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import add_node, replace_array
+from planner.engine.designer.changes.planned_changes import add_node, replace_array
 from tests.build.engineer_on_site import CommandError, EngineerOnSite, as_new
 from tests.build.planned import planned
 from tests.change_plan.test_copy_time import batches_of, new_array

@@ -5,7 +5,7 @@ from functools import cache
 
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
-from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.schema import MaintenanceWindow
 from tests.support.running import running_cluster
 

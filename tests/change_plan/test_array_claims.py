@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.designer.planned_changes import replace_array
+from planner.engine.designer.changes.planned_changes import replace_array
 from tests.documents.change_steps.changes import sound
 from tests.documents.change_steps.reading import first_task
 

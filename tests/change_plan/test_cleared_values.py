@@ -7,7 +7,7 @@ import pytest
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import replace_array, replace_servers
+from planner.engine.designer.changes.planned_changes import replace_array, replace_servers
 from tests.change_plan.random_changes import random_change
 from tests.change_plan.test_connections import answered
 from tests.change_plan.test_tasks import more_memory, sound, today_with

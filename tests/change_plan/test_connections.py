@@ -8,7 +8,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.planned_changes import add_node, replace_array, replace_servers
+from planner.engine.designer.changes.planned_changes import add_node, replace_array, replace_servers
 from planner.engine.documents.change_steps.procedures import procedure
 from tests.change_plan.second_opinion import objections
 from tests.change_plan.test_tasks import kinds, more_memory, sound, today_with, work_of

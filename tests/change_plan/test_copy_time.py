@@ -8,7 +8,7 @@ from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.schedule.durations import unattended_minutes
 from planner.engine.core.paths import change_part, with_value
-from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.documents.build_progress import DONE, Attempt, step_progress
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import VmSource

@@ -4,7 +4,7 @@ import pytest
 
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
-from planner.engine.designer.planned_changes import begin_change
+from planner.engine.designer.changes.planned_changes import begin_change
 from planner.engine.documents.change_steps import task_steps
 from tests.change_plan.replacements import handover, offline_move, replacement
 from tests.support.running import running_cluster

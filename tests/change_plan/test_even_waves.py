@@ -11,7 +11,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.new_cluster.copying import FAST_GB_PER_HOUR, SLOW_GB_PER_HOUR
 from planner.engine.core.paths import with_value
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.move_defaults import with_usual_validation
+from planner.engine.designer.changes.move_defaults import with_usual_validation
 from planner.engine.designer.shared_workload import follow_workload
 from planner.engine.schema import FixedWave, MaintenanceWindow, MigrationChoices, OwnWork
 from tests.change_plan.migrations import wave_with, waves, with_work

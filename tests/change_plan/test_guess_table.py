@@ -11,8 +11,8 @@ from planner.engine.change_plan.guesses import FACT_BY_KEY, FACTS, open_guesses
 from planner.engine.core.paths import check_pattern, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.change_request import ChangeRequest, apply_request
-from planner.engine.designer.planned_changes import (
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.planned_changes import (
     ChangeError,
     add_node,
     replace_array,

@@ -8,7 +8,7 @@ import clusterwright
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.paths import with_value
-from planner.engine.designer.planned_changes import add_node, replace_array
+from planner.engine.designer.changes.planned_changes import add_node, replace_array
 from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers import offer_json
 from planner.engine.recommendation import recommend

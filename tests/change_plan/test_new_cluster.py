@@ -17,7 +17,7 @@ from planner.engine.change_plan.schedule.waits import planned_trials
 from planner.engine.core.paths import with_value
 from planner.engine.core.workload.vms import total_load
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.schema import MaintenanceWindow, OwnWork
 from tests.change_plan.second_opinion import objections

@@ -13,7 +13,7 @@ from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import with_renames_recorded
 from planner.engine.core.running.corrections import apply_corrections
-from planner.engine.designer.planned_changes import add_node, replace_servers
+from planner.engine.designer.changes.planned_changes import add_node, replace_servers
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import OwnTask, TaskEdit
 from tests.change_plan.own_work import LARGE_NODE, SMALL_NODE, improved, with_work

@@ -12,7 +12,7 @@ from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.core.running.health import KINDS
 from planner.engine.core.running.lasting_faults import subject_after
 from planner.engine.core.running.stored_baseline import starts_from, with_shareable_baseline
-from planner.engine.designer.planned_changes import replace_servers
+from planner.engine.designer.changes.planned_changes import replace_servers
 from planner.engine.documents.build_progress import Task, step_progress
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import OwnWork, StepNote, Witness

@@ -8,7 +8,7 @@ import pytest
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.documents.build_progress import step_progress
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.documents.content.document_info import Attempt

@@ -5,7 +5,7 @@ import pytest
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.effects.states import edited
 from planner.engine.core.workload.vms import has_shared_disk
-from planner.engine.designer.planned_changes import replace_array, upgrade_windows
+from planner.engine.designer.changes.planned_changes import replace_array, upgrade_windows
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import Vm, VmDisk
 from tests.change_plan.test_new_cluster import checked, old_cluster, replaced

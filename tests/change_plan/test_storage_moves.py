@@ -9,7 +9,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.schedule.waits import planned_waits
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import add_node, replace_array
+from planner.engine.designer.changes.planned_changes import add_node, replace_array
 from planner.engine.documents.change_steps import task_steps
 from tests.change_plan.invariants import assert_sound
 from tests.documents.change_steps.changes import change, sound

@@ -11,7 +11,7 @@ from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.change_plan.schedule.durations import MINUTES
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change, with_baseline
-from planner.engine.designer.planned_changes import (
+from planner.engine.designer.changes.planned_changes import (
     ChangeError,
     add_node,
     replace_array,

@@ -7,7 +7,11 @@ import pytest
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import add_node, replace_servers, upgrade_windows
+from planner.engine.designer.changes.planned_changes import (
+    add_node,
+    replace_servers,
+    upgrade_windows,
+)
 from planner.engine.documents.change_steps.procedures import procedure
 from tests.change_plan.second_opinion import objections
 from tests.change_plan.test_tasks import kinds, sound, today_with, with_set_teams, work_of

@@ -9,7 +9,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.effects.states import edited
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.change_steps.procedures import procedure
 from planner.engine.importers.cluster_report import new_plan
 from tests.change_plan.second_opinion import objections

@@ -9,7 +9,7 @@ import pytest
 from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.schedule.waits import planned_trials
-from planner.engine.designer.planned_changes import upgrade_windows
+from planner.engine.designer.changes.planned_changes import upgrade_windows
 from planner.engine.schema import MaintenanceWindow, OwnTask, TaskEdit
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_tasks import more_memory, sound

@@ -9,7 +9,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.core.running.ownership import as_today
 from planner.engine.core.running.pending_purchases import as_change, improved_in_place
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.proposal.hardware_prices import plan_prices
 from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.importers.cluster_report.as_read import new_plan

@@ -19,7 +19,7 @@ from planner.engine.core.running.baseline import (
 )
 from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.core.running.stored_baseline import cluster_description, starts_from
-from planner.engine.designer.planned_changes import add_node, replace_array, replace_servers
+from planner.engine.designer.changes.planned_changes import add_node, replace_array, replace_servers
 from planner.engine.offers.purchases import purchases
 from tests.support.running import running_cluster
 

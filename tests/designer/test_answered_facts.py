@@ -5,8 +5,12 @@ import pytest
 from clusterwright import quick_start
 from planner.engine.core.paths import change_part, path
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.answered_facts import split_answers
-from planner.engine.designer.planned_changes import add_node, replace_servers, upgrade_windows
+from planner.engine.designer.changes.answered_facts import split_answers
+from planner.engine.designer.changes.planned_changes import (
+    add_node,
+    replace_servers,
+    upgrade_windows,
+)
 
 
 def rename_node(today):

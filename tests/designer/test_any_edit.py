@@ -26,8 +26,8 @@ from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.designer.answering import answers_of, change_answers, replaces_entered_values
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.followed import describe_followed
-from planner.engine.designer.port_patterns import WIRING
-from planner.engine.designer.port_traffic import fits_one_table
+from planner.engine.designer.networks.port_patterns import WIRING
+from planner.engine.designer.networks.port_traffic import fits_one_table
 from planner.engine.designer.questions.cards import Card
 from planner.engine.designer.questions.room_limits import storage_obstacle
 from planner.engine.designer.quick_start import quick_start

@@ -12,7 +12,7 @@ from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.core.running.guessed_hardware import guessed_volumes
 from planner.engine.core.workload.vms import disks_by_volume, volumes_of
 from planner.engine.designer.answering import answers_of
-from planner.engine.designer.planned_changes import replace_array
+from planner.engine.designer.changes.planned_changes import replace_array
 from planner.engine.designer.questions.volumes import VolumeRow
 from planner.engine.designer.stages.storage import shared_volumes
 from planner.engine.designer.stages.vms import vm_row

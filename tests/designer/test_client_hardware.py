@@ -10,7 +10,7 @@ from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.plan import Plan
 from planner.engine.designer.answering import answers_of, change_answers, replaces_entered_values
 from planner.engine.designer.design import as_entered, design
-from planner.engine.designer.port_traffic import ports_of
+from planner.engine.designer.networks.port_traffic import ports_of
 from planner.engine.designer.questions.answer_file import ANSWERS, read_answers
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.quick_start import quick_start

@@ -6,8 +6,8 @@ import pytest
 
 from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.corrected_changes import with_corrected_hardware
-from planner.engine.designer.planned_changes import add_node, replace_array, replace_servers
+from planner.engine.designer.changes.corrected_changes import with_corrected_hardware
+from planner.engine.designer.changes.planned_changes import add_node, replace_array, replace_servers
 from planner.engine.designer.stages.vms import vm_row
 from tests.support.running import running_cluster
 

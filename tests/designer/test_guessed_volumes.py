@@ -8,7 +8,7 @@ from planner.engine.core.paths import change_part
 from planner.engine.core.running.baseline import start_change
 from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.designer.assumptions import with_entered
-from planner.engine.designer.new_volumes import successor_sizes
+from planner.engine.designer.changes.new_volumes import successor_sizes
 from planner.engine.designer.questions.volumes import volume_rows
 from planner.engine.recommendation import recommend
 from planner.engine.rules import Level, check

@@ -5,7 +5,7 @@ import pytest
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.planned_changes import replace_servers
+from planner.engine.designer.changes.planned_changes import replace_servers
 from tests.support.running import running_cluster
 
 

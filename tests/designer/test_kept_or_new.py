@@ -7,8 +7,12 @@ from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.core.references import reference_faults
 from planner.engine.core.running.baseline import retired_devices, start_change
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.kept_or_new import new_devices_of, with_kept_devices, with_new_devices
-from planner.engine.designer.planned_changes import replace_array, replace_servers
+from planner.engine.designer.changes.kept_or_new import (
+    new_devices_of,
+    with_kept_devices,
+    with_new_devices,
+)
+from planner.engine.designer.changes.planned_changes import replace_array, replace_servers
 from planner.engine.schema import Node, StorageArray
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.running import running_cluster

@@ -10,7 +10,7 @@ from planner.engine.analysis.capacity.storage_need import needed_array_gib
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.designer.design import design
 from planner.engine.documents.build_plan import build_plan
 from planner.engine.documents.chapters.cover import cover

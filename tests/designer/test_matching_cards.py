@@ -2,8 +2,8 @@
 
 import pytest
 
-from planner.engine.designer.change_request import ChangeRequest
-from planner.engine.designer.planned_changes import upgrade_windows
+from planner.engine.designer.changes.change_request import ChangeRequest
+from planner.engine.designer.changes.planned_changes import upgrade_windows
 from planner.engine.documents.proposal.change_scope import Measure, measures
 from planner.engine.recommendation import recommend
 from planner.engine.recommendation.requested_change import plan_request

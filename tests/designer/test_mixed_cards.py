@@ -6,8 +6,8 @@ import pytest
 
 from planner.engine.core.paths import map_parts
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.port_layout import FAST_GBPS
-from planner.engine.designer.port_traffic import ports_of
+from planner.engine.designer.networks.port_layout import FAST_GBPS
+from planner.engine.designer.networks.port_traffic import ports_of
 from planner.engine.designer.questions.cards import Card
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import Level, check

@@ -7,9 +7,9 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import replace_at, with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.core.running.corrections import apply_corrections
-from planner.engine.designer.corrected_changes import with_corrected_hardware
-from planner.engine.designer.kept_or_new import with_kept_devices
-from planner.engine.designer.planned_changes import replace_array, replace_servers
+from planner.engine.designer.changes.corrected_changes import with_corrected_hardware
+from planner.engine.designer.changes.kept_or_new import with_kept_devices
+from planner.engine.designer.changes.planned_changes import replace_array, replace_servers
 from planner.engine.rules import check
 from tests.designer.test_planned_changes import answer, assert_fits_beside_today, in_grid
 from tests.support.running import running_cluster

@@ -9,8 +9,8 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.core.running.device_ids import DevicePath, device_predecessors
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.change_request import ChangeRequest, apply_request
-from planner.engine.designer.corrected_changes import with_corrected_hardware
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.corrected_changes import with_corrected_hardware
 from planner.engine.offers.purchases import purchases
 from tests.recommendation.designs import client_cluster
 

@@ -16,15 +16,15 @@ from planner.engine.core.running.baseline import (
     start_change,
 )
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.design import as_entered, design
-from planner.engine.designer.planned_changes import (
+from planner.engine.designer.changes.planned_changes import (
     ChangeError,
     add_node,
     replace_array,
     replace_servers,
     upgrade_windows,
 )
-from planner.engine.designer.port_traffic import storage_nics
+from planner.engine.designer.design import as_entered, design
+from planner.engine.designer.networks.port_traffic import storage_nics
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.stages.servers import memory_fits, vcpus_fit
 from planner.engine.designer.stages.vms import vm_row

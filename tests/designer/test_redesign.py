@@ -11,7 +11,7 @@ from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import replace_at
 from planner.engine.core.plan import Plan
 from planner.engine.designer.answering import answers_of, change_answers, with_design
-from planner.engine.designer.port_traffic import ports_of
+from planner.engine.designer.networks.port_traffic import ports_of
 from planner.engine.designer.questions.cards import added_card
 from planner.engine.designer.stages.vms import vm_row
 from planner.engine.rules import Level, check

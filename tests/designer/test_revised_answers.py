@@ -9,8 +9,8 @@ from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import existing_device, retired_devices, start_change
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.planned_changes import add_node, replace_array, replace_servers
-from planner.engine.designer.port_traffic import missing_traffic
+from planner.engine.designer.changes.planned_changes import add_node, replace_array, replace_servers
+from planner.engine.designer.networks.port_traffic import missing_traffic
 from planner.engine.importers.cluster_report.as_read import new_plan
 from planner.engine.offers.pieces import pieces
 from planner.engine.rules import Level, check

@@ -7,8 +7,8 @@ import pytest
 from planner.engine import plan_json
 from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.designer import topic_values as values
+from planner.engine.designer.changes.running_cluster import OWNED_FIELDS
 from planner.engine.designer.reasons import REASONS
-from planner.engine.designer.running_cluster import OWNED_FIELDS
 from planner.engine.designer.topics import TOPICS, assumed_topics, topic_of
 from planner.engine.schema import Assumption, Cluster, Mpio, Quorum, Storage, Witness
 from tests.support.builders import (

@@ -7,8 +7,8 @@ from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.editing.renaming import rename_own_nics
 from planner.engine.core.paths import replace_at
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.planned_changes import add_node
-from planner.engine.designer.port_traffic import fits_one_table
+from planner.engine.designer.changes.planned_changes import add_node
+from planner.engine.designer.networks.port_traffic import fits_one_table
 from planner.engine.designer.questions.cards import Card, NodeCards
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.quick_start import quick_start

@@ -12,7 +12,7 @@ from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import replace_array, replace_servers
+from planner.engine.designer.changes.planned_changes import replace_array, replace_servers
 from planner.engine.documents.open_questions import open_questions
 from planner.engine.documents.proposal.english.measures import change_name
 from planner.engine.offers.bill_of_materials import bill_of_materials

@@ -13,7 +13,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import add_node, upgrade_windows
+from planner.engine.designer.changes.planned_changes import add_node, upgrade_windows
 from planner.engine.diagrams.cluster.labels import SPEC
 from planner.engine.documents.build_plan import annex
 from planner.engine.documents.build_progress import build_state, step_progress

@@ -6,7 +6,11 @@ import pytest
 
 from planner.engine.change_plan import change_plan
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import add_node, replace_servers, replace_switches
+from planner.engine.designer.changes.planned_changes import (
+    add_node,
+    replace_servers,
+    replace_switches,
+)
 from planner.engine.documents.change_chapters.approval_page import change_title
 from planner.engine.documents.change_chapters.team_sheets import team_sheets
 from planner.engine.documents.content.blocks import Table

@@ -9,7 +9,7 @@ from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.core.workload.vms import AVERAGE_VM_NAMES
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.planned_changes import add_node, replace_array
+from planner.engine.designer.changes.planned_changes import add_node, replace_array
 from planner.engine.designer.questions.volumes import VolumeRow
 from planner.engine.documents.build_steps.guesses import Guess
 from planner.engine.documents.change_chapters import team_values

@@ -8,7 +8,7 @@ from lxml import html
 from openpyxl import load_workbook
 
 from planner.engine.change_plan import change_plan
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.printing import build_plan_document
 from planner.engine.documents.registers import register_workbook
 from planner.engine.documents.word.writer import write_word

@@ -12,7 +12,11 @@ from pypdf import PdfReader
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import replace_array, replace_servers, upgrade_windows
+from planner.engine.designer.changes.planned_changes import (
+    replace_array,
+    replace_servers,
+    upgrade_windows,
+)
 from planner.engine.documents.build_steps.model import once
 from planner.engine.documents.change_chapters.folding.procedures import fold, fold_tasks
 from planner.engine.documents.change_chapters.folding.turns import Turn

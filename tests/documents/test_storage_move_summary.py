@@ -1,6 +1,6 @@
 """Tests for what the approver learns about the time that storage moves take."""
 
-from planner.engine.designer.planned_changes import add_node, replace_array
+from planner.engine.designer.changes.planned_changes import add_node, replace_array
 from tests.change_plan.test_storage_moves import nested_pool, on_array, without_disks
 from tests.documents.change_steps.test_safeguards import first_page
 

@@ -3,7 +3,7 @@
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.designer.planned_changes import replace_servers
+from planner.engine.designer.changes.planned_changes import replace_servers
 from planner.engine.documents.change_chapters.folding.turns import Turn
 from planner.engine.documents.change_chapters.task_openings import opening
 from planner.engine.documents.content.blocks import Panels

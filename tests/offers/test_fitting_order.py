@@ -7,9 +7,9 @@ import pytest
 
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part, map_parts, with_value
+from planner.engine.designer.changes.planned_changes import begin_change
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.followed import describe_followed
-from planner.engine.designer.planned_changes import begin_change
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import pieces

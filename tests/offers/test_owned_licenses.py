@@ -9,8 +9,8 @@ from planner.engine.change_plan.guesses import open_guesses
 from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
+from planner.engine.designer.changes.kept_or_new import with_kept_devices
 from planner.engine.designer.design import design
-from planner.engine.designer.kept_or_new import with_kept_devices
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.license_materials import license_lines
 from planner.engine.offers.purchases import added_purchases, purchases

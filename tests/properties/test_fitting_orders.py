@@ -5,8 +5,8 @@ from collections import Counter
 
 from planner.engine.core.hardware.host_ports import physical_port
 from planner.engine.core.running.ownership import is_owned, with_ownership
-from planner.engine.designer.change_request import ChangeRequest
-from planner.engine.designer.planned_changes import ChangeError
+from planner.engine.designer.changes.change_request import ChangeRequest
+from planner.engine.designer.changes.planned_changes import ChangeError
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.adapter_materials import UNUSED

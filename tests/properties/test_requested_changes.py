@@ -9,8 +9,8 @@ import pytest
 import clusterwright
 from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
-from planner.engine.designer.change_request import REPLACEABLE
-from planner.engine.designer.planned_changes import ChangeError
+from planner.engine.designer.changes.change_request import REPLACEABLE
+from planner.engine.designer.changes.planned_changes import ChangeError
 from tests.change_plan.second_opinion import objections, single_vms
 from tests.designer.test_planned_changes import users_of_resources
 from tests.support.clusters import for_any_cluster, seeded

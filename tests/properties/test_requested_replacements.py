@@ -8,8 +8,8 @@ from clusterwright import recommend
 from planner.engine.change_plan import change_plan
 from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.change_request import REPLACEABLE, ChangeRequest
-from planner.engine.designer.planned_changes import ChangeError
+from planner.engine.designer.changes.change_request import REPLACEABLE, ChangeRequest
+from planner.engine.designer.changes.planned_changes import ChangeError
 from planner.engine.offers.purchases import purchases
 from planner.engine.recommendation.completion import design_request
 from planner.engine.recommendation.requested_change import plan_request

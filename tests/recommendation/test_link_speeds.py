@@ -10,7 +10,7 @@ from planner.engine.core.hardware.link_speeds import link_gbps
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.running.baseline import start_change, without_baseline
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.change_request import ChangeRequest
+from planner.engine.designer.changes.change_request import ChangeRequest
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import switch_piece
 from planner.engine.recommendation import recommend

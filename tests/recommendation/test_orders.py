@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.designer.nic_cards import server_kinds
+from planner.engine.designer.networks.nic_cards import server_kinds
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.recommendation import recommend
 from tests.recommendation.designs import keys

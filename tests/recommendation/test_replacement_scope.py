@@ -7,7 +7,7 @@ import pytest
 from planner.engine.change_plan import change_plan
 from planner.engine.core.running.baseline import retired_devices
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.offers.cable_materials import ROUTES, cable_lines
 from planner.engine.recommendation import recommend
 from planner.engine.recommendation.requested_change import plan_request

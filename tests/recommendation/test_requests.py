@@ -7,7 +7,7 @@ import pytest
 import clusterwright
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
-from planner.engine.designer.change_request import ChangeRequest
+from planner.engine.designer.changes.change_request import ChangeRequest
 from planner.engine.recommendation import recommend
 from planner.engine.recommendation.requested_change import plan_request
 from tests.recommendation.designs import ENTERED, client_cluster, keys

@@ -12,8 +12,8 @@ from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change, without_baseline
 from planner.engine.core.workload.vms import disks_by_volume
+from planner.engine.designer.changes.planned_changes import replace_array
 from planner.engine.designer.design import as_entered, design
-from planner.engine.designer.planned_changes import replace_array
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from tests.support.edits import edited

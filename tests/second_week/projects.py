@@ -6,8 +6,12 @@ from functools import cache
 
 from clusterwright import quick_start
 from planner.engine.core.running.baseline import start_change
+from planner.engine.designer.changes.planned_changes import (
+    replace_array,
+    replace_servers,
+    upgrade_windows,
+)
 from planner.engine.designer.design import design
-from planner.engine.designer.planned_changes import replace_array, replace_servers, upgrade_windows
 from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import ImportChoices

@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from planner.engine.core.running.baseline import start_change
 from planner.engine.core.running.stored_baseline import starts_from
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.offers.purchases import purchases
 from planner.engine.recommendation import recommend
 from planner.engine.schema import Client, Requirement

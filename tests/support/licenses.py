@@ -3,7 +3,7 @@
 from dataclasses import replace
 from functools import cache
 
-from planner.engine.designer.change_request import read_request
+from planner.engine.designer.changes.change_request import read_request
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.licenses import single_licenses
 from planner.engine.recommendation.completion import design_request

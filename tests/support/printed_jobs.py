@@ -3,7 +3,7 @@
 from functools import cache
 
 from planner.engine.change_plan import change_plan
-from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.change_steps import task_steps

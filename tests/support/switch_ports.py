@@ -2,7 +2,7 @@
 
 from planner.engine.analysis.connections.port_numbers import ports_by_switch, with_port_numbers
 from planner.engine.core.paths import parts_at
-from planner.engine.designer.port_patterns import PORTS
+from planner.engine.designer.networks.port_patterns import PORTS
 
 
 def printed_ports(plan):

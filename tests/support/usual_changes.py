@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import NamedTuple
 
-from planner.engine.designer import planned_changes as changes
+from planner.engine.designer.changes import planned_changes as changes
 
 
 class UsualChange(NamedTuple):

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_progress import step_progress
 from planner.engine.documents.build_steps.handover import rolling_restart

@@ -12,7 +12,7 @@ from lxml import html
 
 from planner.engine.core.plan import Plan
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Site
 from planner.models import Guest, Membership, Role

@@ -33,6 +33,7 @@ from planner.engine.designer.assumptions import (
     assume_values,
     with_current_reasons,
 )
+from planner.engine.designer.changes.revised_answers import mean_the_same, without_detour
 from planner.engine.designer.design import design_edit
 from planner.engine.designer.edit import HARDWARE_BY_SIZE_FIELD, Edit
 from planner.engine.designer.node_copies import has_usual_count
@@ -42,7 +43,6 @@ from planner.engine.designer.questions.cards import cards, own_cards_of_hosts
 from planner.engine.designer.questions.identity import with_renamed_nodes
 from planner.engine.designer.questions.question import AnswersError, Question, Turn
 from planner.engine.designer.questions.room_limits import refuse_new_obstacles
-from planner.engine.designer.revised_answers import mean_the_same, without_detour
 from planner.engine.designer.stages.networks import lan_of, with_lan
 from planner.engine.designer.stages.servers import CORES, MEMORY
 from planner.engine.designer.stages.witness import with_usual_share

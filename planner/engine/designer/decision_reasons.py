@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.designer.nic_cards import has_mixed_cards
+from planner.engine.designer.networks.nic_cards import has_mixed_cards
 
 # Plans store these keys, so never rename one.
 DECISION_TEXTS = {

@@ -14,25 +14,28 @@ from planner.engine.core.running.baseline import with_renames_recorded
 from planner.engine.core.running.pending_purchases import has_marks
 from planner.engine.core.running.purchase_marking import with_purchases_marked
 from planner.engine.designer.assumptions import assume, assume_changes, with_current_reasons
-from planner.engine.designer.edit import Edit
-from planner.engine.designer.host_names import without_host_names
-from planner.engine.designer.host_nodes import follow_kept_hosts
-from planner.engine.designer.model_facts import with_model_facts
-from planner.engine.designer.move_defaults import (
+from planner.engine.designer.changes.host_names import without_host_names
+from planner.engine.designer.changes.host_nodes import follow_kept_hosts
+from planner.engine.designer.changes.move_defaults import (
     with_appliances_retired,
     with_move_defaults,
     with_usual_validation,
 )
-from planner.engine.designer.new_cluster import follow_new_cluster
+from planner.engine.designer.changes.new_cluster import follow_new_cluster
+from planner.engine.designer.changes.running_cluster import (
+    restore_installed_sizes,
+    with_client_hardware,
+)
+from planner.engine.designer.edit import Edit
+from planner.engine.designer.model_facts import with_model_facts
+from planner.engine.designer.networks.port_patterns import WIRING
+from planner.engine.designer.networks.port_speeds import match_switches
+from planner.engine.designer.networks.port_traffic import ports_of
 from planner.engine.designer.node_copies import (
     with_copied_assumptions,
     with_copied_confirmations,
     with_counted_nodes,
 )
-from planner.engine.designer.port_patterns import WIRING
-from planner.engine.designer.port_speeds import match_switches
-from planner.engine.designer.port_traffic import ports_of
-from planner.engine.designer.running_cluster import restore_installed_sizes, with_client_hardware
 from planner.engine.designer.stage import run_stages
 from planner.engine.designer.stages import (
     addresses,

@@ -17,8 +17,8 @@ from planner.engine.core.text.formatting import (
     number,
     storage_size,
 )
+from planner.engine.designer.changes.running_cluster import OWNED_FIELDS
 from planner.engine.designer.node_copies import has_usual_count
-from planner.engine.designer.running_cluster import OWNED_FIELDS
 
 
 class Figure(NamedTuple):

@@ -16,8 +16,8 @@ from planner.engine.core.hardware.far_ends import PORT_LISTS
 from planner.engine.core.paths import map_parts, names_in, parts_at, values_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.name_series import free_names
+from planner.engine.designer.networks.wiring import VM_NETWORK
 from planner.engine.designer.questions.identity import with_renamed_nodes
-from planner.engine.designer.wiring import VM_NETWORK
 from planner.engine.sizing.node_size import FIRST_NODE
 
 _WORDS = """

@@ -28,11 +28,11 @@ from planner.engine.core.plan import Plan, at_least, with_migration
 from planner.engine.core.running.kept_hosts import described_hosts, existing_hosts, kept_hosts
 from planner.engine.core.workload.backup import BACKUP_FIELDS
 from planner.engine.core.workload.vms import vm_by_name, volumes_of
+from planner.engine.designer.changes.host_nodes import with_described_hosts
+from planner.engine.designer.changes.move_defaults import with_move_defaults
 from planner.engine.designer.design import design
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.host_nodes import with_described_hosts
 from planner.engine.designer.model_facts import with_model_facts
-from planner.engine.designer.move_defaults import with_move_defaults
 from planner.engine.designer.questions.software import SOFTWARE_FIELDS
 from planner.engine.schema import MigrationChoices, OldHost, Software, Vm, VmDisk, VmNic
 from planner.engine.sizing.vm_volumes import place_vms, volume_loads, without_volumes

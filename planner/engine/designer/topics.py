@@ -9,9 +9,9 @@ from planner.engine.core.paths import names_in
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.labels import label
 from planner.engine.designer import topic_values as values
+from planner.engine.designer.changes.running_cluster import OWNED_FIELDS
 from planner.engine.designer.current_reasons import current_reason
 from planner.engine.designer.reasons import Sort
-from planner.engine.designer.running_cluster import OWNED_FIELDS
 from planner.engine.schema import Assumption
 
 

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from planner.engine.analysis.failures.phrases import names_text
 from planner.engine.core.paths import Names
 from planner.engine.core.plan import Plan
-from planner.engine.designer.change_request import ChangeRequest
+from planner.engine.designer.changes.change_request import ChangeRequest
 from planner.engine.offers.purchases import Purchase
 from planner.engine.rules import Finding
 

@@ -18,7 +18,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults
 from planner.engine.core.running.baseline import DEVICE_LISTS, retired_devices
 from planner.engine.core.running.purchase_marking import with_upgrades_marked
-from planner.engine.designer.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.designer.design import as_entered
 from planner.engine.offers.licenses import single_licenses
 from planner.engine.plan_json import MAX_NUMBER

@@ -14,7 +14,7 @@ from planner.engine.core.running.guessed_hardware import guessed_topics
 from planner.engine.core.running.ownership import added_cards, with_ownership
 from planner.engine.core.text.formatting import gbps, pluralize
 from planner.engine.core.text.labels import version_name
-from planner.engine.designer.port_layout import FAST_GBPS
+from planner.engine.designer.networks.port_layout import FAST_GBPS
 from planner.engine.recommendation.costs import is_datacenter_cheaper
 from planner.engine.recommendation.goals import EXTENDED_SUPPORT
 from planner.engine.recommendation.remedies.network import SWITCH_RULES

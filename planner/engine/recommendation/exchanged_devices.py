@@ -12,9 +12,9 @@ from planner.engine.core.paths import part_at
 from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.core.running.baseline import DEVICE_LISTS, Device
 from planner.engine.core.running.corrections import rename_at_once
-from planner.engine.designer.kept_or_new import new_devices_of, predecessors
-from planner.engine.designer.planned_changes import ChangeError
-from planner.engine.designer.suggestions import as_requested, merge_suggestions
+from planner.engine.designer.changes.kept_or_new import new_devices_of, predecessors
+from planner.engine.designer.changes.planned_changes import ChangeError
+from planner.engine.designer.changes.suggestions import as_requested, merge_suggestions
 from planner.engine.recommendation.completion import design_request, with_upgrade_planned
 from planner.engine.schema import Switch
 from planner.engine.schema.fields import Version

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.running.guessed_hardware import SERVER_SIZES, guessed_topics, owns_servers
-from planner.engine.designer.port_traffic import has_direct_nics
+from planner.engine.designer.networks.port_traffic import has_direct_nics
 from planner.engine.recommendation.change import RecommendedChange, Step
 from planner.engine.recommendation.remedies.fast_network import renew_network
 from planner.engine.recommendation.remedies.new_cluster import replace_cluster

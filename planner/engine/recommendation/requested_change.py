@@ -4,8 +4,8 @@ from collections.abc import Callable, Collection, Sequence
 from typing import NamedTuple
 
 from planner.engine.core.plan import Plan
-from planner.engine.designer.change_request import ChangeRequest
-from planner.engine.designer.planned_changes import begin_change
+from planner.engine.designer.changes.change_request import ChangeRequest
+from planner.engine.designer.changes.planned_changes import begin_change
 from planner.engine.recommendation.change import RecommendedChange
 from planner.engine.recommendation.completion import design_request, with_upgrade_planned
 from planner.engine.recommendation.result import Recommendation

@@ -12,7 +12,7 @@ from planner.engine.core.paths import Names, map_parts, parts_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.assumptions import assume_changes
-from planner.engine.designer.port_patterns import PORTS
+from planner.engine.designer.networks.port_patterns import PORTS
 from planner.engine.schema import ArrayPort, Hba, Nic
 
 Port = Nic | Hba | ArrayPort

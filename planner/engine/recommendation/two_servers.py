@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from planner.engine.core.text.formatting import gib
+from planner.engine.designer.changes.new_servers import is_node_count_free
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.new_servers import is_node_count_free
 from planner.engine.designer.node_copies import with_node_count
 from planner.engine.designer.stages.servers import size_nodes
 from planner.engine.recommendation.change import RecommendedChange

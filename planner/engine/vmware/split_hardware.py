@@ -13,7 +13,7 @@ from planner.engine.core.running.baseline import devices
 from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts
 from planner.engine.core.running.ownership import added_memory_gib, existing_array, existing_server
 from planner.engine.designer.answering import answers_of, change_answers, first_design
-from planner.engine.designer.host_nodes import ANY_NODE
+from planner.engine.designer.changes.host_nodes import ANY_NODE
 from planner.engine.designer.questions.cards import NodeCards, cards_of
 from planner.engine.designer.questions.kept_switches import switch_group
 from planner.engine.designer.questions.question import AnswersError

@@ -8,8 +8,8 @@ from django.db import transaction
 from planner.engine.change_plan.operations.differences import differences
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.corrections import apply_corrections
-from planner.engine.designer.answered_facts import split_answers, with_answers
-from planner.engine.designer.corrected_changes import with_corrected_hardware
+from planner.engine.designer.changes.answered_facts import split_answers, with_answers
+from planner.engine.designer.changes.corrected_changes import with_corrected_hardware
 from planner.models import Action, Plan as PlanRow, User
 from planner.services.plans.merging import ConflictChoices, plan_to_store
 from planner.services.plans.saving import Saved, save_with_others

@@ -21,7 +21,7 @@ from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.core.running.stored_baseline import starts_from, with_shareable_baseline
 from planner.engine.core.text.formatting import join_names
 from planner.engine.core.workload.shared_requirements import follow_requirements
-from planner.engine.designer.corrected_changes import with_corrected_hardware
+from planner.engine.designer.changes.corrected_changes import with_corrected_hardware
 from planner.engine.designer.design import design
 from planner.engine.designer.shared_power import answered_feeds, follow_power_feeds
 from planner.engine.designer.shared_workload import follow_workload, may_affect_workload

@@ -17,8 +17,8 @@ from planner.engine.change_plan.overview import change_overview
 from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.faults import ArgumentError
 from planner.engine.core.plan import Plan
-from planner.engine.designer.change_request import read_request
-from planner.engine.designer.planned_changes import ChangeError
+from planner.engine.designer.changes.change_request import read_request
+from planner.engine.designer.changes.planned_changes import ChangeError
 from planner.engine.recommendation import Recommendation, recommend
 from planner.engine.recommendation.requested_change import Advisor, plan_request
 from planner.services.plans.designing import other_clusters

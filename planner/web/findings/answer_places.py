@@ -6,7 +6,7 @@ from planner.engine.change_plan.guesses import Fact
 from planner.engine.core.paths import field_path, find_part, find_value, names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import UNSET
-from planner.engine.designer.running_cluster import is_description
+from planner.engine.designer.changes.running_cluster import is_description
 from planner.engine.documents.open_questions import OpenQuestion
 from planner.models import Action, Plan as PlanRow, User
 from planner.services.plans.today import is_outdated, today_of

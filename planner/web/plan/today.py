@@ -15,7 +15,7 @@ from planner.engine.core.editing.merge import Conflict, Side
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.core.running.stored_baseline import cluster_description
-from planner.engine.designer.corrected_changes import with_corrected_hardware
+from planner.engine.designer.changes.corrected_changes import with_corrected_hardware
 from planner.services.plans.designing import is_committed
 from planner.services.plans.today import (
     is_outdated,

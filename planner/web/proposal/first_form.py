@@ -1,6 +1,6 @@
 """The proposal that the editor shows before the first save, and that save's guards."""
 
-from planner.engine.designer.running_cluster import is_description
+from planner.engine.designer.changes.running_cluster import is_description
 from planner.engine.offers import offer_json
 from planner.engine.offers.schedule import without_phase_dates
 from planner.engine.offers.schema import Offer

@@ -12,7 +12,7 @@ from planner.engine.core.hardware.known_hardware.adapters import (
 )
 from planner.engine.core.text import quantities
 from planner.engine.core.text.formatting import and_list, choice, gbps, plain_text, pluralize
-from planner.engine.designer.nic_cards import MAX_NICS, PORTS_PER_CARD, Rdma, usual_nics
+from planner.engine.designer.networks.nic_cards import MAX_NICS, PORTS_PER_CARD, Rdma, usual_nics
 from planner.engine.designer.questions.card_lines import named_rdma, read_card_line
 from planner.engine.designer.questions.cards import CARD_FIELDS, Card, added_card
 from planner.web.wizard.fields import AmountField, TextField, select

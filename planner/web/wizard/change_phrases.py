@@ -20,7 +20,7 @@ from planner.engine.core.text.formatting import (
 )
 from planner.engine.core.text.labels import lower_first, version_name
 from planner.engine.designer.answering import answers_of
-from planner.engine.designer.nic_cards import NicKind
+from planner.engine.designer.networks.nic_cards import NicKind
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.questions.cards import Card
 from planner.engine.designer.questions.project import named_vms

@@ -12,9 +12,9 @@ from planner.engine.core.paths import Names, parts_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, choice, join_names, windows_size
 from planner.engine.core.text.labels import lower_first
+from planner.engine.designer.networks.wiring import duties
 from planner.engine.designer.questions.between_rooms import round_trip_ms, route_gbps, routes
 from planner.engine.designer.questions.rooms import entered_rooms
-from planner.engine.designer.wiring import duties
 from planner.engine.schema import Network, Volume
 
 ROUTE_ANSWERS = {"cable routes": routes, "link speed": route_gbps, "round-trip time": round_trip_ms}

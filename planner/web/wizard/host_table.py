@@ -14,7 +14,7 @@ from planner.engine.core.text import quantities
 from planner.engine.core.text.formatting import choice, gib, join_names, pluralize
 from planner.engine.core.text.labels import SHORT_VERSIONS
 from planner.engine.core.text.name_ranges import name_ranges, natural_sorted
-from planner.engine.designer.host_nodes import ANY_NODE, with_planned_memory
+from planner.engine.designer.changes.host_nodes import ANY_NODE, with_planned_memory
 from planner.engine.designer.questions import old_hosts
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.questions.servers import Server

@@ -21,9 +21,9 @@ from planner.engine.core.text.formatting import and_list, number
 from planner.engine.core.text.labels import choices, version_name
 from planner.engine.core.text.quantities import LICENSED_CORES
 from planner.engine.core.workload.vms import total_load
+from planner.engine.designer.changes.running_cluster import is_description
 from planner.engine.designer.license_costs import list_cost
 from planner.engine.designer.questions.answers import Answers
-from planner.engine.designer.running_cluster import is_description
 from planner.engine.documents.chapters.license_count import describe_license_count
 from planner.engine.schema import OwnedLicenses
 from planner.engine.schema.fields import Edition

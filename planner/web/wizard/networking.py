@@ -9,14 +9,14 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.running.guessed_hardware import guessed_topics
 from planner.engine.core.running.kept_hosts import kept_hosts
-from planner.engine.designer.nic_cards import server_kinds
+from planner.engine.designer.changes.running_cluster import is_description
+from planner.engine.designer.networks.nic_cards import server_kinds
+from planner.engine.designer.networks.teaming import teaming_of, usual_teaming
+from planner.engine.designer.networks.unlike_cards import fits_card_tables
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.questions.cards import cards
-from planner.engine.designer.running_cluster import is_description
 from planner.engine.designer.stages.storage import FIRST_VERSION
 from planner.engine.designer.stages.switches import switch_names
-from planner.engine.designer.teaming import teaming_of, usual_teaming
-from planner.engine.designer.unlike_cards import fits_card_tables
 from planner.engine.schema import Switch
 from planner.web.wizard.card_table import CardTable
 from planner.web.wizard.fields import Checkbox, Choice, Option

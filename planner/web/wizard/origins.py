@@ -8,7 +8,7 @@ from planner.engine.core.grouping import common
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import Device, existing_device
 from planner.engine.core.text.formatting import join_names
-from planner.engine.designer.kept_or_new import (
+from planner.engine.designer.changes.kept_or_new import (
     new_devices_of,
     predecessors,
     with_kept_devices,

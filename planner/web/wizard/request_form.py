@@ -9,8 +9,8 @@ from django.http import QueryDict
 from planner.engine.core.plan import VERSIONS, Plan, at_least
 from planner.engine.core.text.formatting import and_list
 from planner.engine.core.text.labels import version_name
-from planner.engine.designer import planned_changes
-from planner.engine.designer.change_request import REPLACEABLE, ChangeRequest
+from planner.engine.designer.changes import planned_changes
+from planner.engine.designer.changes.change_request import REPLACEABLE, ChangeRequest
 from planner.engine.recommendation import RecommendedChange
 
 

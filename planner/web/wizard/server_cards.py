@@ -3,8 +3,8 @@
 from crispy_forms.layout import Div
 
 from planner.engine.core.hardware.similar_nodes import NodeGroup
+from planner.engine.designer.networks.unlike_cards import unlike_nodes
 from planner.engine.designer.questions.cards import NodeCards, cards_of
-from planner.engine.designer.unlike_cards import unlike_nodes
 from planner.web.wizard.card_table import CardTable
 from planner.web.wizard.fields import Checkbox
 from planner.web.wizard.kept_host_cards import with_host_names

@@ -13,6 +13,7 @@ from planner.engine.core.text import quantities
 from planner.engine.core.text.formatting import choice as choice_label
 from planner.engine.core.text.labels import version_name
 from planner.engine.core.text.quantities import in_terabytes
+from planner.engine.designer.networks.unlike_cards import fits_card_tables
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.questions.descriptions import SIZE_OR_COUNT
 from planner.engine.designer.questions.pool import has_simple_drives
@@ -26,7 +27,6 @@ from planner.engine.designer.stages.storage import (
     POOL,
     has_simple_storage,
 )
-from planner.engine.designer.unlike_cards import fits_card_tables
 from planner.engine.schema import StorageArray
 from planner.web.wizard import storage_controllers, storage_drives, storage_hbas
 from planner.web.wizard.array_origin import ArrayOrigin

@@ -6,8 +6,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.running.guessed_hardware import has_guessed_volumes
 from planner.engine.core.text.formatting import pluralize, windows_size
 from planner.engine.core.text.quantities import FREE_SPACE
+from planner.engine.designer.changes.running_cluster import is_description
 from planner.engine.designer.questions.kept_storage import YES_OR_NO, kept_arrays
-from planner.engine.designer.running_cluster import is_description
 from planner.engine.designer.stages.storage import has_simple_storage, shared_volumes
 from planner.web.wizard.fields import AmountField, Choice, Option
 from planner.web.wizard.layout import Include, note, rows

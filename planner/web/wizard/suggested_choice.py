@@ -1,6 +1,6 @@
 """Radio buttons that follow the designer's suggestion until the user selects another option."""
 
-from planner.engine.designer.running_cluster import is_description
+from planner.engine.designer.changes.running_cluster import is_description
 from planner.web.wizard.fields import Choice
 from planner.web.wizard.layout import Include, Live, choice
 from planner.web.wizard.step_form import StepForm

@@ -8,10 +8,10 @@ from django import forms
 
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import plain_text
-from planner.engine.designer.port_traffic import Ports, ports_of, traffic_types
+from planner.engine.designer.changes.running_cluster import is_description
+from planner.engine.designer.networks.port_traffic import Ports, ports_of, traffic_types
+from planner.engine.designer.networks.unlike_cards import unlike_nodes
 from planner.engine.designer.questions.cards import Card, card_ports
-from planner.engine.designer.running_cluster import is_description
-from planner.engine.designer.unlike_cards import unlike_nodes
 from planner.web.wizard.card_table import CardTable
 from planner.web.wizard.step_form import StepForm
 

@@ -20,8 +20,8 @@ from planner.engine.change_plan.operations.upgrade_methods import (
 from planner.engine.change_plan.upgrade_summary import method_statement, upgrade_rounds
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan
-from planner.engine.designer.change_request import ChangeRequest, apply_request
-from planner.engine.designer.planned_changes import ChangeError
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.planned_changes import ChangeError
 from planner.web.http import PageRequest
 from planner.web.own_work import save_work
 from planner.web.plan_access import open_plan, plan_page

@@ -12,7 +12,7 @@ from planner.engine.change_plan.effects.vm_files import vm_volumes
 from planner.engine.change_plan.guesses import FACT_BY_KEY
 from planner.engine.core.paths import Names, find_value, path
 from planner.engine.core.plan import Plan
-from planner.engine.designer.answered_facts import with_answers
+from planner.engine.designer.changes.answered_facts import with_answers
 from planner.engine.schema import Vm, VmDisk
 from planner.models import Action
 from planner.services.plans.today import today_of

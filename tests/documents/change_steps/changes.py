@@ -7,7 +7,7 @@ import clusterwright
 from planner.engine.core.paths import change_part, map_parts, with_value
 from planner.engine.core.running.baseline import start_change, with_baseline
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.planned_changes import (
+from planner.engine.designer.changes.planned_changes import (
     add_node,
     replace_array,
     replace_servers,

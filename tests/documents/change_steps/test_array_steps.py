@@ -1,7 +1,7 @@
 """Tests for the steps that recable or add an array while the nodes run VMs."""
 
 from planner.engine.change_plan import change_plan
-from planner.engine.designer.planned_changes import replace_array
+from planner.engine.designer.changes.planned_changes import replace_array
 from planner.engine.documents.change_steps import task_steps
 from tests.documents.change_steps.changes import change, sound
 from tests.documents.change_steps.reading import actions, first_task, steps_of, text_of

@@ -9,7 +9,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.paths import parts_at, with_value
 from planner.engine.core.running.baseline import start_change, with_baseline
-from planner.engine.designer.planned_changes import (
+from planner.engine.designer.changes.planned_changes import (
     add_node,
     replace_array,
     replace_servers,

@@ -8,8 +8,8 @@ import clusterwright
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.work import Prepare
 from planner.engine.core.paths import with_value
-from planner.engine.designer.change_request import ChangeRequest, apply_request
-from planner.engine.designer.planned_changes import add_node, upgrade_windows
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.planned_changes import add_node, upgrade_windows
 from planner.engine.documents.change_steps import task_steps, way_back_steps
 from planner.engine.documents.work import work_stages
 from tests.documents.build_steps.printed_commands import executed_lines

@@ -7,7 +7,7 @@ from functools import cache
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part, map_parts, with_value
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import (
+from planner.engine.designer.changes.planned_changes import (
     add_node,
     replace_array,
     replace_servers,

@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.core.hardware.host_ports import is_direct
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.deal.needs import needed_purchases
 from planner.engine.documents.proposal.change_effects import Impact, failure_changes

@@ -7,7 +7,7 @@ import pytest
 
 from planner.engine.change_plan import dated_tasks
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.planned_changes import add_node, upgrade_windows
+from planner.engine.designer.changes.planned_changes import add_node, upgrade_windows
 from planner.engine.documents.proposal.english.offered_work import offered_work
 from planner.engine.documents.proposal.english.publishing import offer_to_publish
 from planner.engine.documents.proposal.preparation import remarks

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.engine.core.paths import map_parts
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from tests.documents.change_steps.changes import sound
 from tests.documents.proposal.test_promises import sections
 from tests.documents.proposal.test_running_cluster import first_table

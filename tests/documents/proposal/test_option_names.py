@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.designer.change_request import apply_request, read_request
+from planner.engine.designer.changes.change_request import apply_request, read_request
 from planner.engine.documents.proposal.english.options import option_names
 from tests.support.running import running_cluster
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pypdfium2
 import pytest
 
-from planner.engine.designer.planned_changes import replace_servers
+from planner.engine.designer.changes.planned_changes import replace_servers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.content.blocks import Text
 from planner.engine.documents.content.document_info import DocumentInfo

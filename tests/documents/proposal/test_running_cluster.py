@@ -13,7 +13,7 @@ from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change, without_baseline
-from planner.engine.designer.planned_changes import (
+from planner.engine.designer.changes.planned_changes import (
     add_node,
     replace_array,
     replace_servers,

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from clusterwright import quick_start
 from planner.engine.core.paths import with_value
-from planner.engine.designer.planned_changes import replace_array
+from planner.engine.designer.changes.planned_changes import replace_array
 from planner.models import Plan as PlanRow
 from planner.services.offers.options import save_as_option
 from planner.services.plans.saving import create_plan

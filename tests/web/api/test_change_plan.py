@@ -4,7 +4,7 @@ import json
 
 import clusterwright
 from planner.engine import plan_json
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.models import User
 from tests.support.projects import a_running_project
 from tests.support.stored import now

@@ -8,7 +8,7 @@ import time_machine
 
 from planner.engine import plan_json
 from planner.engine.change_plan import dated_tasks
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.offers.schema import Offer, Option
 from planner.models import Guest, Membership

@@ -9,7 +9,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.running.baseline import with_baseline
 from planner.engine.core.running.corrections import apply_corrections
-from planner.engine.designer.planned_changes import add_node, upgrade_windows
+from planner.engine.designer.changes.planned_changes import add_node, upgrade_windows
 from planner.engine.documents.build_progress import build_state, step_progress
 from planner.services.documents.metadata import draft_info
 from planner.services.plans.merging import ConflictChoices

@@ -7,7 +7,7 @@ from django.urls import reverse
 
 from planner.engine.change_plan import change_plan
 from planner.engine.designer.answering import derive
-from planner.engine.designer.change_request import ChangeRequest
+from planner.engine.designer.changes.change_request import ChangeRequest
 from planner.engine.designer.questions.answers import default_answers
 from planner.engine.documents.open_questions import open_questions
 from planner.engine.recommendation import recommend

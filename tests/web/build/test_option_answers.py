@@ -7,7 +7,7 @@ from clusterwright import quick_start
 from planner.engine.change_plan import change_plan
 from planner.engine.core.running.guessed_hardware import guessed_topics
 from planner.engine.core.running.stored_baseline import starts_from
-from planner.engine.designer import planned_changes
+from planner.engine.designer.changes import planned_changes
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.models import Guest, Question

@@ -8,7 +8,7 @@ import pypdf
 import pytest
 from django.test import Client
 
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.pdf.process import Printer
 from planner.engine.documents.proposal.english.chapters import TITLES, chapter_titles
 from planner.engine.offers import offer_json

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.html import document_html
 from planner.engine.documents.proposal.english.publishing import offer_to_publish
 from planner.engine.offers.schema import Edit

@@ -7,7 +7,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.pdf.process import Printer
 from planner.engine.offers.offer_json import InvalidOfferError
 from planner.engine.offers.schema import Option

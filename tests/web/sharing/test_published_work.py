@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.schedule import dating
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.proposal.english import change_summary
 from planner.engine.documents.proposal.preparation import prepare
 from planner.services.offers.page_content import ProposalContent, load_released_proposal

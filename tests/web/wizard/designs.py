@@ -5,7 +5,7 @@ import re
 from pathlib import Path
 
 from planner.engine.core.editing.value_changes import changes
-from planner.engine.designer.port_traffic import TRAFFIC
+from planner.engine.designer.networks.port_traffic import TRAFFIC
 from planner.engine.designer.quick_start import quick_start
 
 FOLDER = Path(__file__).parents[2] / "designer" / "designs"

@@ -5,7 +5,7 @@ from random import Random
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.designer.port_traffic import fits_one_table, ports_of, traffic_types
+from planner.engine.designer.networks.port_traffic import fits_one_table, ports_of, traffic_types
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.stages.storage import FIRST_VERSION
 from planner.engine.rules import check

@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.core.paths import map_parts, replace_at, with_value
-from planner.engine.designer.nic_cards import card_model
+from planner.engine.designer.networks.nic_cards import card_model
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.schema import Certification

@@ -6,7 +6,7 @@ from clusterwright import quick_start
 from planner.engine.core.running.baseline import start_change
 from planner.engine.core.running.guessed_hardware import GUESSED_VOLUMES
 from planner.engine.core.workload.vms import disks_by_volume
-from planner.engine.designer.planned_changes import replace_array
+from planner.engine.designer.changes.planned_changes import replace_array
 from planner.engine.offers.purchases import purchases
 from planner.services.plans.today import create_project
 from planner.web.wizard.networking import NetworkingForm

@@ -12,8 +12,8 @@ from planner.engine.core.running.baseline import (
     retired_devices,
     start_change,
 )
-from planner.engine.designer.change_request import ChangeRequest, apply_request
-from planner.engine.designer.planned_changes import add_node, replace_servers
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.planned_changes import add_node, replace_servers
 from planner.engine.offers.pieces import pieces
 from planner.services.plans.sent_marks import with_marked_replacements
 from planner.services.plans.today import create_project

@@ -7,7 +7,7 @@ import pytest
 
 from planner.engine.core.running.baseline import start_change
 from planner.engine.core.text.formatting import TIMES, gbps
-from planner.engine.designer.planned_changes import replace_array, replace_servers
+from planner.engine.designer.changes.planned_changes import replace_array, replace_servers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.offers.open_prices import group_of

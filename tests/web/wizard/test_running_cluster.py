@@ -13,7 +13,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.core.running.guessed_hardware import guessed_volumes
 from planner.engine.designer.answering import with_design
-from planner.engine.designer.planned_changes import replace_servers
+from planner.engine.designer.changes.planned_changes import replace_servers
 from planner.engine.documents.proposal.english.measures import describe_scope
 from planner.engine.offers.purchases import purchases
 from planner.engine.recommendation import recommend, result as recommendation_result

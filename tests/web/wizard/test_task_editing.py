@@ -6,7 +6,7 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.change_plan import change_plan
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.schema import OwnTask, OwnWork, TaskEdit
 from planner.engine.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from planner.models import Membership, Plan as PlanRow, Review

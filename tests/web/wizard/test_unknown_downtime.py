@@ -8,7 +8,7 @@ from django.urls import reverse
 from planner.engine.change_plan import change_plan
 from planner.engine.core.hardware.known_hardware.processors import processor_vendor
 from planner.engine.core.paths import with_value
-from planner.engine.designer.planned_changes import replace_array, replace_servers
+from planner.engine.designer.changes.planned_changes import replace_array, replace_servers
 from planner.models import Guest
 from planner.services.plans.today import create_project
 from tests.change_plan.test_cleared_values import with_moved_array_cable, with_unlike_node

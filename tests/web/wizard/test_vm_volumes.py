@@ -5,7 +5,7 @@ from django.urls import reverse
 
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
-from planner.engine.designer.planned_changes import add_node
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.models import Guest
 from planner.services.plans.today import create_project
 from tests.change_plan.test_guess_table import FULL_ARRAY, new_cluster

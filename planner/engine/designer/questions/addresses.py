@@ -16,11 +16,11 @@ from planner.engine.core.paths import Names, map_parts, parts_at, pattern_of
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
 from planner.engine.designer.assumptions import assume_changes, assume_values, with_entered
+from planner.engine.designer.networks.wiring import VM_NETWORK, is_named_after_vlan, with_networks
 from planner.engine.designer.questions.answer_checks import subnet_fault, vlan_fault
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.stages.addresses import is_host
 from planner.engine.designer.stages.networks import lan_of
-from planner.engine.designer.wiring import VM_NETWORK, is_named_after_vlan, with_networks
 from planner.engine.schema import Network
 from planner.engine.schema.fields import normalize_address, normalize_subnet
 

@@ -19,12 +19,12 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import pluralize
 from planner.engine.core.text.labels import version_name
 from planner.engine.core.text.quantities import GROWTH
-from planner.engine.designer.nic_cards import MAX_NICS
+from planner.engine.designer.networks.nic_cards import MAX_NICS
+from planner.engine.designer.networks.unlike_cards import fits_card_tables
 from planner.engine.designer.questions.cards import Card
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.stages.controllers import STANDBY
 from planner.engine.designer.stages.storage import FIRST_VERSION, POOL, storage_types
-from planner.engine.designer.unlike_cards import fits_card_tables
 from planner.engine.schema.fields import normalize_address, normalize_subnet
 from planner.engine.sizing.node_count import max_cluster_nodes
 from planner.engine.sizing.vms import is_sized

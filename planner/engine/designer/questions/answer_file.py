@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from planner.engine.core.text.formatting import plain_text
-from planner.engine.designer.nic_cards import PORTS_PER_CARD
+from planner.engine.designer.networks.nic_cards import PORTS_PER_CARD
 from planner.engine.designer.questions.answer_values import ValueReader
 from planner.engine.designer.questions.answers import QUESTIONS, Answers, default_answers
 from planner.engine.designer.questions.cards import CARD_FIELDS, Card, NodeCards

@@ -11,9 +11,10 @@ from planner.engine.core.faults import FieldFault
 from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.core.text import quantities
 from planner.engine.core.workload.software import sold_software
-from planner.engine.designer.nic_cards import NicKind, usual_nics
-from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS, SWITCHES, WIRING
-from planner.engine.designer.port_traffic import Ports, entered_ports
+from planner.engine.designer.networks.nic_cards import NicKind, usual_nics
+from planner.engine.designer.networks.port_patterns import ARRAY_PORTS, HBAS, SWITCHES, WIRING
+from planner.engine.designer.networks.port_traffic import Ports, entered_ports
+from planner.engine.designer.networks.teaming import TEAMINGS, teaming_of
 from planner.engine.designer.questions import (
     addresses,
     answer_checks as checks,
@@ -64,7 +65,6 @@ from planner.engine.designer.stages.networks import DOMAIN, example_subnet
 from planner.engine.designer.stages.rooms import ROUND_TRIP, ROUTE_SPEED
 from planner.engine.designer.stages.servers import CORES, MEMORY
 from planner.engine.designer.stages.vms import example_vms
-from planner.engine.designer.teaming import TEAMINGS, teaming_of
 from planner.engine.schema import CapacityPolicy, OldHost, OwnedLicenses, Software, Vm
 from planner.engine.schema.fields import Environment, Installation, Scenario, Version
 from planner.engine.sizing.node_size import VCPUS_PER_CORE, usual_node_count

@@ -11,14 +11,14 @@ from planner.engine.core.hardware.rooms import mirror_array, primary_arrays, roo
 from planner.engine.core.paths import Names, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.designer.assumptions import assume_changes, assume_values, with_entered
-from planner.engine.designer.questions.room_limits import NEEDS_TWO_ROOMS
-from planner.engine.designer.second_room import (
+from planner.engine.designer.networks.second_room import (
     USUAL_ROUTES,
     assume_copies,
     with_mirror,
     with_route_count,
     without_mirror,
 )
+from planner.engine.designer.questions.room_limits import NEEDS_TWO_ROOMS
 from planner.engine.designer.stages.rooms import MBPS_PER_GBPS, with_witness_outside
 
 if TYPE_CHECKING:

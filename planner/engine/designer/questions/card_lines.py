@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from planner.engine.core.text.processor_counts import NUMBER_WORDS, split_count
 from planner.engine.core.text.quantities import SPEED
-from planner.engine.designer.nic_cards import Rdma
+from planner.engine.designer.networks.nic_cards import Rdma
 
 PORT_WORDS = {**NUMBER_WORDS, "dp": 2, "qp": 4}
 GBPS = r"(?:[124]00|10|25|40|50|2\.5|1|5)"

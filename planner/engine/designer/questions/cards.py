@@ -24,9 +24,9 @@ from planner.engine.core.running.kept_hosts import kept_hosts, kept_node_names
 from planner.engine.core.running.ownership import existing_server
 from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.assumptions import assume_changes, assume_values, with_entered
-from planner.engine.designer.nic_cards import Rdma, card_model, nic_kind, usual_nics
+from planner.engine.designer.networks.nic_cards import Rdma, card_model, nic_kind, usual_nics
+from planner.engine.designer.networks.unlike_cards import min_port_count, unlike_nodes
 from planner.engine.designer.questions.certification import with_model
-from planner.engine.designer.unlike_cards import min_port_count, unlike_nodes
 from planner.engine.rules.checks.network.bandwidth import FAST_GBPS
 from planner.engine.schema import Nic, Node
 

@@ -10,7 +10,7 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.text import quantities
 from planner.engine.core.text.typed_addresses import with_prefix_length
-from planner.engine.designer.nic_cards import Rdma
+from planner.engine.designer.networks.nic_cards import Rdma
 from planner.engine.designer.questions.addresses import Numbering, name_key
 from planner.engine.designer.questions.answer_texts import (
     COUNT,

@@ -8,18 +8,18 @@ from typing import TYPE_CHECKING
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
 from planner.engine.designer.assumptions import assume_changes
-from planner.engine.designer.nic_cards import (
+from planner.engine.designer.networks.nic_cards import (
     NicKind,
     nic_kind,
     with_spread_nics,
 )
-from planner.engine.designer.port_traffic import (
+from planner.engine.designer.networks.port_traffic import (
     fit_ports_to_plan,
     missing_traffic,
     ports_of,
     traffic_types,
 )
-from planner.engine.designer.teaming import usual_teaming, with_teaming
+from planner.engine.designer.networks.teaming import usual_teaming, with_teaming
 
 if TYPE_CHECKING:
     from planner.engine.designer.questions.answers import Answers

@@ -12,7 +12,7 @@ from planner.engine.core.hardware.components import model_name
 from planner.engine.core.hardware.known_hardware.processors import processor_vendor
 from planner.engine.core.plan import Plan, with_migration
 from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts, other_nodes
-from planner.engine.designer.host_nodes import (
+from planner.engine.designer.changes.host_nodes import (
     ANY_NODE,
     nodes_of_retired_hosts,
     with_described_hosts,

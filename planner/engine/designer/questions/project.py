@@ -21,8 +21,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.structure import UNSET, shape_of
 from planner.engine.core.workload.vms import vm_by_name
 from planner.engine.designer.assumptions import assume
+from planner.engine.designer.changes.running_cluster import without_client_hardware
 from planner.engine.designer.questions.backup import with_backup
-from planner.engine.designer.running_cluster import without_client_hardware
 from planner.engine.schema import Vm
 
 if TYPE_CHECKING:

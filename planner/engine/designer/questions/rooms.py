@@ -18,10 +18,8 @@ from planner.engine.core.hardware.rooms import ROOM_COUNT, first_room_switches, 
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.designer.assumptions import assume_fields, assume_values, with_entered
-from planner.engine.designer.port_patterns import HBAS, NICS, PORTS
-from planner.engine.designer.questions.question import AnswersError
-from planner.engine.designer.questions.room_limits import NEEDS_TWO_ROOMS, why_rooms_are_fixed
-from planner.engine.designer.second_room import (
+from planner.engine.designer.networks.port_patterns import HBAS, NICS, PORTS
+from planner.engine.designer.networks.second_room import (
     USUAL_ROUTES,
     assume_copies,
     local_switches,
@@ -30,6 +28,8 @@ from planner.engine.designer.second_room import (
     with_twin_switches,
     without_mirror,
 )
+from planner.engine.designer.questions.question import AnswersError
+from planner.engine.designer.questions.room_limits import NEEDS_TWO_ROOMS, why_rooms_are_fixed
 from planner.engine.schema import Node, Site
 
 if TYPE_CHECKING:

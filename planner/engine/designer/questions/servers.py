@@ -17,7 +17,7 @@ from planner.engine.core.running.baseline import existing_device, renamed_baseli
 from planner.engine.core.running.kept_hosts import kept_hosts, kept_node_names, other_nodes
 from planner.engine.core.text.name_series import free_names
 from planner.engine.designer.assumptions import assume_changes, with_entered, with_reason
-from planner.engine.designer.host_nodes import as_new_server, nodes_of_retired_hosts
+from planner.engine.designer.changes.host_nodes import as_new_server, nodes_of_retired_hosts
 from planner.engine.designer.node_copies import (
     NODE_NAME_FIELD,
     find_original,

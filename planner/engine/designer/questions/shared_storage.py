@@ -21,6 +21,7 @@ from planner.engine.core.running.baseline import is_other_storage
 from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.designer.assumptions import assume_changes, assume_fields
 from planner.engine.designer.edit import Edit
+from planner.engine.designer.networks.wiring import without_idle_storage_networks
 from planner.engine.designer.questions.certification import HARDWARE, with_model
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.stage import run_stages
@@ -31,7 +32,6 @@ from planner.engine.designer.stages.controllers import (
     usual_controllers,
 )
 from planner.engine.designer.stages.storage import BLOCK_STORAGE, IN_FABRIC, SIDES, new_hba
-from planner.engine.designer.wiring import without_idle_storage_networks
 from planner.engine.schema import Hba, Nic, StorageArray, Witness
 
 if TYPE_CHECKING:

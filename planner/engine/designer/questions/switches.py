@@ -16,13 +16,13 @@ from planner.engine.core.hardware.rooms import first_room_switches, switch_twins
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.designer.assumptions import assume_changes, assume_values, with_entered
-from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS, PORTS
-from planner.engine.designer.port_traffic import has_direct_nics, storage_nics
-from planner.engine.designer.second_room import with_twin_switches
+from planner.engine.designer.networks.port_patterns import ARRAY_PORTS, HBAS, PORTS
+from planner.engine.designer.networks.port_traffic import has_direct_nics, storage_nics
+from planner.engine.designer.networks.second_room import with_twin_switches
+from planner.engine.designer.networks.wiring import UNPLUGGED
 from planner.engine.designer.stages.nodes import POWER_FEEDS
 from planner.engine.designer.stages.storage import POOL, SIDES, has_direct_hbas
 from planner.engine.designer.stages.switches import PAIR, storage_switches, switch_names, with_twins
-from planner.engine.designer.wiring import UNPLUGGED
 from planner.engine.schema import Switch
 
 if TYPE_CHECKING:

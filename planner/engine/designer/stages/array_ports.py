@@ -13,8 +13,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.running.ownership import added_controllers
 from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, WIRING
-from planner.engine.designer.port_traffic import has_direct_nics
+from planner.engine.designer.networks.port_patterns import ARRAY_PORTS, HBAS, NICS, WIRING
+from planner.engine.designer.networks.port_traffic import has_direct_nics
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.storage import ARRAY_MODEL, SIDES, has_direct_hbas
 from planner.engine.schema import ArrayPort, StorageArray

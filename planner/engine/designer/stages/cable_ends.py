@@ -16,11 +16,11 @@ from planner.engine.core.paths import Names, map_parts, parts_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, PORTS, SWITCHES
-from planner.engine.designer.port_traffic import has_direct_nics
+from planner.engine.designer.networks.port_patterns import ARRAY_PORTS, HBAS, NICS, PORTS, SWITCHES
+from planner.engine.designer.networks.port_traffic import has_direct_nics
+from planner.engine.designer.networks.wiring import has_cable
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.kept_array import keeps_storage_type
-from planner.engine.designer.wiring import has_cable
 from planner.engine.schema import Hba, Nic, StorageArray
 
 

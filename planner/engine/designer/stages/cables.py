@@ -18,12 +18,12 @@ from planner.engine.core.hardware.standby import twin_ports, with_expected_stand
 from planner.engine.core.paths import Names, map_parts, parts_at
 from planner.engine.core.plan import Plan
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS, NICS, SWITCHES, WIRING
+from planner.engine.designer.networks.port_patterns import ARRAY_PORTS, HBAS, NICS, SWITCHES, WIRING
+from planner.engine.designer.networks.wiring import duties, has_cable, unplug
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages import array_ports, cable_ends, kept_array
 from planner.engine.designer.stages.storage import ARRAY_MODEL, IN_FABRIC, array_at, has_new_type
 from planner.engine.designer.stages.switches import storage_switches, switch_names, with_twins
-from planner.engine.designer.wiring import duties, has_cable, unplug
 from planner.engine.schema import ArrayPort, Hba, Nic, Node, StorageArray
 
 

@@ -13,8 +13,8 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.hardware.rooms import mirror_array, primary_arrays, rooms_of
 from planner.engine.core.paths import parts_at
 from planner.engine.core.plan import Plan
+from planner.engine.designer.changes.running_cluster import least_size
 from planner.engine.designer.edit import WHOLE_PLAN, Edit, Values
-from planner.engine.designer.running_cluster import least_size
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.servers import may_resize
 from planner.engine.designer.stages.storage import (

@@ -8,8 +8,8 @@ from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.hardware.known_hardware.nodes import is_known_value
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
+from planner.engine.designer.changes.running_cluster import is_description
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.running_cluster import is_description
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.capacity import (
     DRIVES,

@@ -11,9 +11,9 @@ from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.running.baseline import existing_device
 from planner.engine.designer.assumptions import assume_fields, with_entered
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.matching_cards import with_matching_cards
+from planner.engine.designer.networks.matching_cards import with_matching_cards
+from planner.engine.designer.networks.teaming import TEAMINGS
 from planner.engine.designer.stage import stage
-from planner.engine.designer.teaming import TEAMINGS
 from planner.engine.rules.checks.nodes.platform import CLUSTER_EDITIONS
 from planner.engine.schema.fields import Version
 

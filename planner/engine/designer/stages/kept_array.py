@@ -10,7 +10,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import existing_device, renamed_baseline
 from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.port_patterns import ARRAY_PORTS, HBAS
+from planner.engine.designer.networks.port_patterns import ARRAY_PORTS, HBAS
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.array_ports import MAX_SAS_PORTS
 from planner.engine.schema import ArrayPort, Hba, Node

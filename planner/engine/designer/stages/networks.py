@@ -23,8 +23,8 @@ from planner.engine.core.paths import map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.designer.assumptions import has_example_lan
 from planner.engine.designer.edit import WHOLE_PLAN, Edit, Values
+from planner.engine.designer.networks.wiring import has_entered_addresses, private_role
 from planner.engine.designer.stage import stage
-from planner.engine.designer.wiring import has_entered_addresses, private_role
 from planner.engine.schema import Network
 
 DOMAIN = "corp.example.com"

@@ -12,7 +12,12 @@ from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.structure import UNSET, shape_of
 from planner.engine.designer.assumptions import has_reason
 from planner.engine.designer.edit import Edit, Values, only_missing
-from planner.engine.designer.nic_cards import cards_for, has_like_nics, nic_kind, usual_nics
+from planner.engine.designer.networks.nic_cards import (
+    cards_for,
+    has_like_nics,
+    nic_kind,
+    usual_nics,
+)
 from planner.engine.designer.node_copies import NODE_NAME_FIELD, has_usual_count, with_node_count
 from planner.engine.designer.reasons import REASONS, USUAL_NODE_COUNT
 from planner.engine.designer.stage import stage

@@ -9,10 +9,14 @@ from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.paths import parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import reference_faults
-from planner.engine.designer.best_layout import best_layout
-from planner.engine.designer.chosen_layout import chosen_layout, follows_choices, wants_direct_nics
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.nic_cards import (
+from planner.engine.designer.networks.best_layout import best_layout
+from planner.engine.designer.networks.chosen_layout import (
+    chosen_layout,
+    follows_choices,
+    wants_direct_nics,
+)
+from planner.engine.designer.networks.nic_cards import (
     MAX_NICS,
     USUAL_NIC_PORTS,
     card_signature,
@@ -20,21 +24,23 @@ from planner.engine.designer.nic_cards import (
     usual_nics,
     with_spread_nics,
 )
-from planner.engine.designer.port_layout import PATHS
-from planner.engine.designer.port_patterns import ARRAY_PORTS, NICS, WIRING
-from planner.engine.designer.port_traffic import has_direct_nics
-from planner.engine.designer.rewiring import apply_layout
-from planner.engine.designer.stage import stage
-from planner.engine.designer.stages.networks import with_lan
-from planner.engine.designer.stages.storage import ARRAY_MODEL, POOL
-from planner.engine.designer.teaming import may_change_kind, teaming_of, usual_teaming, with_teaming
-from planner.engine.designer.unlike_cards import (
+from planner.engine.designer.networks.port_layout import PATHS
+from planner.engine.designer.networks.port_patterns import ARRAY_PORTS, NICS, WIRING
+from planner.engine.designer.networks.port_traffic import has_direct_nics
+from planner.engine.designer.networks.rewiring import apply_layout
+from planner.engine.designer.networks.teaming import (
+    may_change_kind,
+    teaming_of,
+    usual_teaming,
+    with_teaming,
+)
+from planner.engine.designer.networks.unlike_cards import (
     fits_card_tables,
     unlike_nodes,
     with_first_cards,
     with_own_nics,
 )
-from planner.engine.designer.wiring import (
+from planner.engine.designer.networks.wiring import (
     duties,
     extend_layout,
     keeps_entered_values,
@@ -42,6 +48,9 @@ from planner.engine.designer.wiring import (
     with_traffic_settings,
     without_stale_cables,
 )
+from planner.engine.designer.stage import stage
+from planner.engine.designer.stages.networks import with_lan
+from planner.engine.designer.stages.storage import ARRAY_MODEL, POOL
 from planner.engine.schema import Node
 
 LAYOUT_INPUTS = (

@@ -8,8 +8,8 @@ from planner.engine.core.hardware.rooms import room_routes, rooms_of
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.port_patterns import HBAS, NICS
-from planner.engine.designer.second_room import local_switches
+from planner.engine.designer.networks.port_patterns import HBAS, NICS
+from planner.engine.designer.networks.second_room import local_switches
 from planner.engine.designer.stage import stage
 from planner.engine.rules.checks.quorum.sites import CAMPUS_MS
 from planner.engine.schema import Site

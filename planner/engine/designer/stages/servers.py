@@ -16,9 +16,9 @@ from planner.engine.core.hardware.rooms import rooms_of
 from planner.engine.core.paths import Names, map_parts, parts_at, values_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.designer.changes.running_cluster import is_recorded, least_size
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.license_costs import list_cost
-from planner.engine.designer.running_cluster import is_recorded, least_size
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.nodes import MODELS, WORKLOAD, suggested_sockets
 from planner.engine.designer.stages.vms import placeholders

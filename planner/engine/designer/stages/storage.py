@@ -17,7 +17,7 @@ from planner.engine.core.paths import Names, map_parts, with_value
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.text.name_series import free_names
 from planner.engine.designer.edit import WHOLE_PLAN, Edit, Values
-from planner.engine.designer.second_room import with_mirror, with_twin_switches
+from planner.engine.designer.networks.second_room import with_mirror, with_twin_switches
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.nodes import POWER_FEEDS
 from planner.engine.schema import ArrayPort, Hba, Node, StorageArray, Switch, Volume

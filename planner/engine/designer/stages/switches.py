@@ -8,11 +8,11 @@ from planner.engine.core.hardware.rooms import first_room_switches, switch_twins
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import is_client_hardware
 from planner.engine.designer.edit import Edit, Values
-from planner.engine.designer.port_traffic import has_shared_subnet
-from planner.engine.designer.second_room import LINK_CABLES, twin_links
+from planner.engine.designer.networks.port_traffic import has_shared_subnet
+from planner.engine.designer.networks.second_room import LINK_CABLES, twin_links
+from planner.engine.designer.networks.wiring import unplug
 from planner.engine.designer.stage import stage
 from planner.engine.designer.stages.nodes import POWER_FEEDS
-from planner.engine.designer.wiring import unplug
 from planner.engine.schema import Switch
 
 LARGEST_MTU = 9000

@@ -7,15 +7,15 @@ from planner.engine.analysis.network_layout.networks import with_vm_vlans
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.stage import stage
-from planner.engine.designer.stages.networks import lan_of
-from planner.engine.designer.stages.vms import completes_vms
-from planner.engine.designer.wiring import (
+from planner.engine.designer.networks.wiring import (
     VM_NETWORK,
     is_named_after_vlan,
     private_role,
     with_networks,
 )
+from planner.engine.designer.stage import stage
+from planner.engine.designer.stages.networks import lan_of
+from planner.engine.designer.stages.vms import completes_vms
 from planner.engine.schema import Network, VmNic
 
 

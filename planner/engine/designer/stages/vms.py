@@ -9,8 +9,8 @@ from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.text.labels import version_name
 from planner.engine.core.workload.guest_os import parse_guest_os
+from planner.engine.designer.changes.running_cluster import is_recorded
 from planner.engine.designer.edit import Edit, Values
-from planner.engine.designer.running_cluster import is_recorded
 from planner.engine.designer.stage import stage
 from planner.engine.rules.checks.vms.vms import is_too_old_for_generation_2
 from planner.engine.schema import Vm, VmDisk, VmNic

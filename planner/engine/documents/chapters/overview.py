@@ -22,7 +22,7 @@ from planner.engine.core.text.formatting import and_list
 from planner.engine.core.text.labels import version_name
 from planner.engine.core.workload.host_devices import uses_gpu
 from planner.engine.core.workload.vm_origins import source_servers
-from planner.engine.designer.running_cluster import is_description
+from planner.engine.designer.changes.running_cluster import is_description
 from planner.engine.documents.chapters.acceptance import untested_failures
 from planner.engine.documents.chapters.as_built import unread_warning
 from planner.engine.documents.chapters.current_faults import fault_pins, fault_table

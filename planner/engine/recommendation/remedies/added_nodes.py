@@ -5,8 +5,8 @@ from dataclasses import replace
 
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
+from planner.engine.designer.networks.port_traffic import has_direct_nics
 from planner.engine.designer.node_copies import with_node_count
-from planner.engine.designer.port_traffic import has_direct_nics
 from planner.engine.recommendation.change import Outcome, RecommendedChange
 from planner.engine.recommendation.remedies.new_parts import owned_names, renewal_advice, to_buy
 from planner.engine.recommendation.remedies.storage_paths import (

@@ -17,9 +17,9 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, gbps
-from planner.engine.designer.nic_cards import MAX_NICS
-from planner.engine.designer.port_layout import FAST_GBPS
-from planner.engine.designer.teaming import switches_open_to_vms
+from planner.engine.designer.networks.nic_cards import MAX_NICS
+from planner.engine.designer.networks.port_layout import FAST_GBPS
+from planner.engine.designer.networks.teaming import switches_open_to_vms
 from planner.engine.recommendation.change import Outcome, RecommendedChange, nodes_text
 from planner.engine.recommendation.goals import suits_direct_migration
 from planner.engine.recommendation.remedies.draft_ports import move_interface

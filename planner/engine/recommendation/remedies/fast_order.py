@@ -5,7 +5,7 @@ from dataclasses import replace
 from planner.engine.core.paths import Names, map_parts, with_value
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.text.formatting import gbps
-from planner.engine.designer.port_layout import FAST_GBPS
+from planner.engine.designer.networks.port_layout import FAST_GBPS
 from planner.engine.recommendation.change import Outcome, RecommendedChange, Step
 from planner.engine.recommendation.goals import is_production_order
 from planner.engine.recommendation.remedies.draft_ports import connections_for

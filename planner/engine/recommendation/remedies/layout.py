@@ -24,9 +24,9 @@ from planner.engine.analysis.network_layout.networks import NetworkDefaults, fre
 from planner.engine.core.hardware.link_speeds import at_link_speeds, link_gbps
 from planner.engine.core.paths import Names, map_parts, with_value
 from planner.engine.core.plan import Connection, Plan, at_least
-from planner.engine.designer.port_layout import FAST_GBPS
-from planner.engine.designer.teaming import TEAMINGS, usual_teaming
-from planner.engine.designer.wiring import private_role
+from planner.engine.designer.networks.port_layout import FAST_GBPS
+from planner.engine.designer.networks.teaming import TEAMINGS, usual_teaming
+from planner.engine.designer.networks.wiring import private_role
 from planner.engine.recommendation.remedies.draft_ports import (
     connections_for,
     edit_nodes,

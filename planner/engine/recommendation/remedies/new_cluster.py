@@ -12,13 +12,13 @@ from planner.engine.core.running.baseline import DEVICE_LISTS, devices, existing
 from planner.engine.core.running.guessed_hardware import guessed_topics
 from planner.engine.core.text.formatting import and_list, gbps
 from planner.engine.core.text.labels import version_name
-from planner.engine.designer.change_request import ChangeRequest
-from planner.engine.designer.planned_changes import (
+from planner.engine.designer.changes.change_request import ChangeRequest
+from planner.engine.designer.changes.planned_changes import (
     ChangeError,
     array_obstacle,
     replaceable_switches,
 )
-from planner.engine.designer.port_layout import FAST_GBPS
+from planner.engine.designer.networks.port_layout import FAST_GBPS
 from planner.engine.recommendation.change import Outcome, RecommendedChange
 from planner.engine.recommendation.completion import design_request
 from planner.engine.recommendation.remedies.new_parts import LOOK_UP

@@ -19,7 +19,7 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.hardware.known_hardware.adapters import ONBOARD
 from planner.engine.core.hardware.link_speeds import switch_port_speeds
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.designer.port_layout import FAST_GBPS
+from planner.engine.designer.networks.port_layout import FAST_GBPS
 from planner.engine.schema import Nic, Node
 
 MAX_ATTEMPTS = 400  # for one node, including dead ends

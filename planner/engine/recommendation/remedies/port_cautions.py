@@ -8,7 +8,7 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import PartIndex, parts_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, gbps, pluralize
-from planner.engine.designer.teaming import switches_open_to_vms
+from planner.engine.designer.networks.teaming import switches_open_to_vms
 from planner.engine.recommendation.remedies.storage_paths import host_port_instructions
 
 

@@ -6,7 +6,7 @@ from planner.engine.analysis.network_layout.cables import port_groups
 from planner.engine.analysis.network_layout.networks import free_name
 from planner.engine.core.editing.renaming import rename_nics
 from planner.engine.core.plan import Plan
-from planner.engine.designer.port_traffic import has_direct_nics
+from planner.engine.designer.networks.port_traffic import has_direct_nics
 from planner.engine.recommendation.remedies.named_items import change_items
 
 

@@ -18,15 +18,15 @@ from planner.engine.core.running.guessed_hardware import SIZES, guessed_topics
 from planner.engine.core.running.kept_hosts import kept_node_names, with_hosts_retired
 from planner.engine.core.text.formatting import join_names
 from planner.engine.core.text.name_series import next_name
-from planner.engine.designer.change_request import ChangeRequest, apply_request
-from planner.engine.designer.nic_cards import cards_for, nic_kind
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.planned_changes import array_obstacle, servers_obstacle
+from planner.engine.designer.changes.successors import with_free_addresses, with_own_names
+from planner.engine.designer.networks.nic_cards import cards_for, nic_kind
+from planner.engine.designer.networks.port_layout import FAST_GBPS
+from planner.engine.designer.networks.port_traffic import has_direct_nics
 from planner.engine.designer.node_copies import with_node_count
-from planner.engine.designer.planned_changes import array_obstacle, servers_obstacle
-from planner.engine.designer.port_layout import FAST_GBPS
-from planner.engine.designer.port_traffic import has_direct_nics
 from planner.engine.designer.stages.nodes import FEATURES
 from planner.engine.designer.stages.storage import has_direct_hbas
-from planner.engine.designer.successors import with_free_addresses, with_own_names
 from planner.engine.offers.licenses import CORES_IN_A_PACK
 from planner.engine.recommendation.change import (
     Option,

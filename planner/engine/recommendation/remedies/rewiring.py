@@ -25,8 +25,8 @@ from planner.engine.core.running.baseline import is_client_hardware
 from planner.engine.core.text.formatting import and_list, gbps
 from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.nic_cards import MAX_NICS, nic_kind
-from planner.engine.designer.port_layout import FAST_GBPS
+from planner.engine.designer.networks.nic_cards import MAX_NICS, nic_kind
+from planner.engine.designer.networks.port_layout import FAST_GBPS
 from planner.engine.designer.stages import cable_ends
 from planner.engine.offers.adapter_materials import ports_to_order
 from planner.engine.recommendation.change import Outcome, RecommendedChange

@@ -13,7 +13,7 @@ from planner.engine.core.hardware.rooms import (
 )
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
-from planner.engine.designer.second_room import USUAL_ROUTES, with_mirror, with_route_count
+from planner.engine.designer.networks.second_room import USUAL_ROUTES, with_mirror, with_route_count
 from planner.engine.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.engine.recommendation.remedies.added_nodes import add_nodes
 from planner.engine.recommendation.remedies.new_parts import owned_names

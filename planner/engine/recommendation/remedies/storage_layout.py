@@ -20,7 +20,7 @@ from planner.engine.core.hardware.array_types import uses_single_subnet
 from planner.engine.core.paths import Names, map_parts, with_value
 from planner.engine.core.plan import Connection, Plan
 from planner.engine.core.text.name_series import next_name
-from planner.engine.designer.port_traffic import has_direct_nics
+from planner.engine.designer.networks.port_traffic import has_direct_nics
 from planner.engine.recommendation.remedies.draft_ports import (
     connections_for,
     edit_nodes,

@@ -8,7 +8,7 @@ from planner.engine.core.running.baseline import is_client_hardware
 from planner.engine.core.running.guessed_hardware import guessed_topics
 from planner.engine.core.running.ownership import with_ownership
 from planner.engine.core.text.formatting import and_list, gbps
-from planner.engine.designer.port_layout import FAST_GBPS
+from planner.engine.designer.networks.port_layout import FAST_GBPS
 from planner.engine.recommendation.change import Outcome, RecommendedChange
 from planner.engine.recommendation.remedies.draft_ports import (
     connections_for,

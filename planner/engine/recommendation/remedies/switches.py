@@ -21,13 +21,13 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import is_client_hardware
 from planner.engine.core.text.formatting import and_list, join_names, pluralize
 from planner.engine.core.text.name_series import next_name
-from planner.engine.designer.new_switches import (
+from planner.engine.designer.changes.new_switches import (
     spanning_channels,
     with_independent_teams,
     without_stacks,
 )
-from planner.engine.designer.port_patterns import PORTS
-from planner.engine.designer.second_room import LINK_CABLES
+from planner.engine.designer.networks.port_patterns import PORTS
+from planner.engine.designer.networks.second_room import LINK_CABLES
 from planner.engine.recommendation.change import Outcome, RecommendedChange, apply_steps
 from planner.engine.recommendation.remedies.named_items import change_items
 from planner.engine.recommendation.remedies.redundant_ports import (

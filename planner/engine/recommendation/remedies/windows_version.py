@@ -14,10 +14,10 @@ from planner.engine.core.text.formatting import day, join_names
 from planner.engine.core.text.labels import version_name
 from planner.engine.core.workload.guest_os import SERVERS
 from planner.engine.core.workload.vms import vms_by_guest_system
-from planner.engine.designer.change_request import ChangeRequest
-from planner.engine.designer.planned_changes import ChangeError
+from planner.engine.designer.changes.change_request import ChangeRequest
+from planner.engine.designer.changes.planned_changes import ChangeError
+from planner.engine.designer.networks.teaming import TEAMINGS
 from planner.engine.designer.stages.inherited_settings import with_workgroup_authentication
-from planner.engine.designer.teaming import TEAMINGS
 from planner.engine.recommendation.change import Option, Outcome, RecommendedChange, Remedy
 from planner.engine.recommendation.completion import design_request
 from planner.engine.recommendation.goals import EXTENDED_SUPPORT

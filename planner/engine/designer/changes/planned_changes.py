@@ -18,18 +18,18 @@ from planner.engine.core.running.unread_nodes import unread_nodes
 from planner.engine.core.text.labels import version_name
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.assumptions import assume_changes
-from planner.engine.designer.move_defaults import with_usual_validation
-from planner.engine.designer.new_array import with_new_array
-from planner.engine.designer.new_cluster import follow_new_cluster
-from planner.engine.designer.new_servers import with_new_servers
-from planner.engine.designer.new_switches import (
+from planner.engine.designer.changes.move_defaults import with_usual_validation
+from planner.engine.designer.changes.new_array import with_new_array
+from planner.engine.designer.changes.new_cluster import follow_new_cluster
+from planner.engine.designer.changes.new_servers import with_new_servers
+from planner.engine.designer.changes.new_switches import (
     with_independent_teams,
     with_new_switches,
     without_stacks,
 )
-from planner.engine.designer.new_volumes import with_new_volumes
-from planner.engine.designer.nic_cards import USUAL_NIC_PORTS, usual_nics
-from planner.engine.designer.port_traffic import fits_one_table, has_direct_nics
+from planner.engine.designer.changes.new_volumes import with_new_volumes
+from planner.engine.designer.networks.nic_cards import USUAL_NIC_PORTS, usual_nics
+from planner.engine.designer.networks.port_traffic import fits_one_table, has_direct_nics
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.stages.capacity import resiliency_values
 from planner.engine.designer.stages.inherited_settings import (

@@ -24,8 +24,12 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import renamed_baseline
 from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.designer.assumptions import with_guesses_of
+from planner.engine.designer.changes.new_volumes import (
+    space_taken_gib,
+    successor_sizes,
+    with_new_volumes,
+)
 from planner.engine.designer.edit import Values
-from planner.engine.designer.new_volumes import space_taken_gib, successor_sizes, with_new_volumes
 from planner.engine.designer.stages.storage import POOL
 from planner.engine.schema import StorageArray, Volume
 

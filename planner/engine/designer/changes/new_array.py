@@ -18,15 +18,19 @@ from planner.engine.core.paths import path, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.name_series import next_name
 from planner.engine.designer.assumptions import assume_changes
+from planner.engine.designer.changes.new_volumes import (
+    space_taken_gib,
+    successor_sizes,
+    with_new_volumes,
+)
+from planner.engine.designer.changes.successors import with_direct_cables_moved, with_own_addresses
 from planner.engine.designer.design import record_edit
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.new_volumes import space_taken_gib, successor_sizes, with_new_volumes
 from planner.engine.designer.questions.shared_storage import storage_hbas
 from planner.engine.designer.stages.cable_ends import number_switch_ports
 from planner.engine.designer.stages.capacity import SMALL_VOLUMES_GIB
 from planner.engine.designer.stages.controllers import ports_for_controllers
 from planner.engine.designer.stages.storage import BLOCK_STORAGE, SIDES
-from planner.engine.designer.successors import with_direct_cables_moved, with_own_addresses
 from planner.engine.schema import ArrayPort, Mpio, StorageArray, Volume
 from planner.engine.sizing.volumes import Sizes, array_size_gib
 

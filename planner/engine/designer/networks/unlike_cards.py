@@ -15,9 +15,9 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import kept_node_names
 from planner.engine.core.text.formatting import pluralize
-from planner.engine.designer.nic_cards import card_signature, has_like_cards, nic_kind
-from planner.engine.designer.port_layout import PATHS, has_virtual_nics
-from planner.engine.designer.port_traffic import fits_one_table, has_direct_nics
+from planner.engine.designer.networks.nic_cards import card_signature, has_like_cards, nic_kind
+from planner.engine.designer.networks.port_layout import PATHS, has_virtual_nics
+from planner.engine.designer.networks.port_traffic import fits_one_table, has_direct_nics
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.schema import Nic, Node
 

@@ -10,9 +10,9 @@ from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.nic_cards import cards_for, nic_kind, usual_nics
-from planner.engine.designer.port_layout import FAST_GBPS
-from planner.engine.designer.port_patterns import NICS
+from planner.engine.designer.networks.nic_cards import cards_for, nic_kind, usual_nics
+from planner.engine.designer.networks.port_layout import FAST_GBPS
+from planner.engine.designer.networks.port_patterns import NICS
 from planner.engine.designer.stage import stage
 from planner.engine.schema import Nic, Node
 

@@ -10,18 +10,18 @@ from planner.engine.core.editing.assumptions import follow_assumed
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import DEVICE_LISTS, retired_devices
 from planner.engine.core.running.corrections import apply_corrections, rename_at_once
-from planner.engine.designer.edit import Edit
-from planner.engine.designer.kept_or_new import (
+from planner.engine.designer.changes.kept_or_new import (
     new_devices_of,
     with_addresses_of,
 )
-from planner.engine.designer.new_cluster import follow_new_cluster
-from planner.engine.designer.overlooked_nodes import with_overlooked_nodes
-from planner.engine.designer.planned_changes import ChangeError
+from planner.engine.designer.changes.new_cluster import follow_new_cluster
+from planner.engine.designer.changes.overlooked_nodes import with_overlooked_nodes
+from planner.engine.designer.changes.planned_changes import ChangeError
+from planner.engine.designer.changes.suggestions import as_requested, merge_suggestions
+from planner.engine.designer.edit import Edit
 from planner.engine.designer.stage import run_stages
 from planner.engine.designer.stages.capacity import size_storage
 from planner.engine.designer.stages.servers import size_nodes
-from planner.engine.designer.suggestions import as_requested, merge_suggestions
 from planner.engine.schema import Node, StorageArray
 
 KINDS = (Node, StorageArray)

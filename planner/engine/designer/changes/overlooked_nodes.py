@@ -3,11 +3,11 @@
 from planner.engine.analysis.new_cluster import replaces_all_servers
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import existing_device, start_change
-from planner.engine.designer.kept_or_new import new_devices_of
-from planner.engine.designer.new_servers import with_usual_node_count
+from planner.engine.designer.changes.kept_or_new import new_devices_of
+from planner.engine.designer.changes.new_servers import with_usual_node_count
+from planner.engine.designer.changes.planned_changes import add_node, node_obstacle
+from planner.engine.designer.changes.successors import with_free_addresses
 from planner.engine.designer.node_copies import with_node_count
-from planner.engine.designer.planned_changes import add_node, node_obstacle
-from planner.engine.designer.successors import with_free_addresses
 from planner.engine.schema import Node
 
 

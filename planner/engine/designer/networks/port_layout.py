@@ -16,9 +16,9 @@ from planner.engine.analysis.network_layout.requirements import storage_kind
 from planner.engine.core.editing.renaming import rename_all_references
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.designer.nic_cards import NicKind, nic_kind
-from planner.engine.designer.port_traffic import TRAFFIC, Ports, Traffic, is_storage_path
-from planner.engine.designer.teaming import with_teaming
+from planner.engine.designer.networks.nic_cards import NicKind, nic_kind
+from planner.engine.designer.networks.port_traffic import TRAFFIC, Ports, Traffic, is_storage_path
+from planner.engine.designer.networks.teaming import with_teaming
 from planner.engine.schema import Interface, Network, NicTeam, Node, VirtualSwitch
 
 NETWORK_NAMES = {"cluster": "Heartbeat", "live_migration": "Live-Migration"}

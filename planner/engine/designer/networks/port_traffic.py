@@ -16,8 +16,8 @@ from planner.engine.analysis.network_layout.requirements import storage_kind
 from planner.engine.core.editing.assumptions import is_assumed
 from planner.engine.core.hardware.rooms import has_like_rooms
 from planner.engine.core.plan import Plan
-from planner.engine.designer.nic_cards import has_like_cards
-from planner.engine.designer.teaming import switches_open_to_vms
+from planner.engine.designer.networks.nic_cards import has_like_cards
+from planner.engine.designer.networks.teaming import switches_open_to_vms
 from planner.engine.schema import Nic, Node
 
 TRAFFIC = ("management", "vm", "cluster", "live_migration", "storage")

@@ -21,11 +21,14 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.mixed_speeds import wired_on_fast_ports, with_heartbeat_on_slow_port
-from planner.engine.designer.port_layout import Wiring, with_port_layout
-from planner.engine.designer.port_patterns import ARRAY_PORTS, NICS
-from planner.engine.designer.teaming import may_change_kind, usual_teaming, with_teaming
-from planner.engine.designer.wiring import (
+from planner.engine.designer.networks.mixed_speeds import (
+    wired_on_fast_ports,
+    with_heartbeat_on_slow_port,
+)
+from planner.engine.designer.networks.port_layout import Wiring, with_port_layout
+from planner.engine.designer.networks.port_patterns import ARRAY_PORTS, NICS
+from planner.engine.designer.networks.teaming import may_change_kind, usual_teaming, with_teaming
+from planner.engine.designer.networks.wiring import (
     PRIVATE_PURPOSES,
     VM_NETWORK,
     is_named_after_vlan,

@@ -12,9 +12,9 @@ from planner.engine.core.faults import ArgumentError, check_choice
 from planner.engine.core.plan import VERSIONS, Plan
 from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.core.text.labels import version_name
-from planner.engine.designer import planned_changes
-from planner.engine.designer.new_servers import with_usual_node_count
-from planner.engine.designer.planned_changes import ChangeError
+from planner.engine.designer.changes import planned_changes
+from planner.engine.designer.changes.new_servers import with_usual_node_count
+from planner.engine.designer.changes.planned_changes import ChangeError
 from planner.engine.schema.fields import Version
 
 REPLACEABLE = ("servers", "array", "switches")

@@ -16,8 +16,8 @@ from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import Names, map_parts, parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.nic_cards import nic_kind
-from planner.engine.designer.port_patterns import NICS
+from planner.engine.designer.networks.nic_cards import nic_kind
+from planner.engine.designer.networks.port_patterns import NICS
 from planner.engine.schema import ArrayPort, Hba, Network, Nic, Node
 
 # A private network carries only this traffic. It exists because of the layout, so a new layout may

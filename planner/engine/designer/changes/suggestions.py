@@ -12,11 +12,11 @@ from planner.engine.core.paths import Names, map_parts, parts_at, values_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import DEVICE_LISTS, Device, retired_devices, start_change
 from planner.engine.designer.assumptions import with_entered
-from planner.engine.designer.change_request import ChangeRequest, apply_request
-from planner.engine.designer.kept_or_new import new_devices_of, predecessors
+from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
+from planner.engine.designer.changes.kept_or_new import new_devices_of, predecessors
+from planner.engine.designer.changes.planned_changes import add_nodes, replace_servers
+from planner.engine.designer.networks.port_patterns import PORTS
 from planner.engine.designer.node_copies import with_node_count
-from planner.engine.designer.planned_changes import add_nodes, replace_servers
-from planner.engine.designer.port_patterns import PORTS
 from planner.engine.schema import StorageArray
 from planner.engine.schema.fields import Version
 

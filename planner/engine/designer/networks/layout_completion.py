@@ -8,9 +8,9 @@ from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.plan import Plan
 from planner.engine.designer.assumptions import assume_changes, with_current_reasons
 from planner.engine.designer.edit import Edit
+from planner.engine.designer.networks.wiring import extend_layout, has_entered_addresses
 from planner.engine.designer.stage import run_stages
 from planner.engine.designer.stages import addresses, cables, networks, ports, vm_networks
-from planner.engine.designer.wiring import extend_layout, has_entered_addresses
 
 
 def complete_layout(plan: Plan, others: Sequence[Plan] = ()) -> Plan:

@@ -28,7 +28,7 @@ from planner.engine.core.running.baseline import DEVICE_LISTS, existing_device, 
 from planner.engine.core.text.name_series import successor_name
 from planner.engine.designer.assumptions import assume_changes, assume_values
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.port_patterns import PORTS
+from planner.engine.designer.networks.port_patterns import PORTS
 from planner.engine.designer.stages.cable_ends import number_switch_ports
 from planner.engine.schema import Hba, Node
 

@@ -14,10 +14,10 @@ from planner.engine.core.paths import find_value, parts_at, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.name_series import successor_name
 from planner.engine.designer.assumptions import assume_changes, assume_values, with_entered
-from planner.engine.designer.cluster_volumes import with_own_volumes, with_volumes_of_today
-from planner.engine.designer.move_defaults import with_move_defaults, with_usual_validation
-from planner.engine.designer.port_speeds import follow_direct_links
-from planner.engine.designer.successors import with_free_addresses, with_own_names
+from planner.engine.designer.changes.cluster_volumes import with_own_volumes, with_volumes_of_today
+from planner.engine.designer.changes.move_defaults import with_move_defaults, with_usual_validation
+from planner.engine.designer.changes.successors import with_free_addresses, with_own_names
+from planner.engine.designer.networks.port_speeds import follow_direct_links
 from planner.engine.schema.fields import same_name
 
 MAX_NAME_LENGTH = 15  # of a NetBIOS name

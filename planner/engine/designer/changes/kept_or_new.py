@@ -24,9 +24,13 @@ from planner.engine.core.running.baseline import (
 )
 from planner.engine.core.running.purchase_marking import with_purchases_marked
 from planner.engine.designer.assumptions import with_guesses_of
-from planner.engine.designer.new_cluster import follow_new_cluster
-from planner.engine.designer.new_switches import with_new_switches
-from planner.engine.designer.planned_changes import ChangeError, replace_array, replace_servers
+from planner.engine.designer.changes.new_cluster import follow_new_cluster
+from planner.engine.designer.changes.new_switches import with_new_switches
+from planner.engine.designer.changes.planned_changes import (
+    ChangeError,
+    replace_array,
+    replace_servers,
+)
 from planner.engine.schema import Node, StorageArray, Switch
 
 # These describe one piece of hardware, and say nothing about its replacement.

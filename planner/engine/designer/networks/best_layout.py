@@ -12,9 +12,12 @@ from planner.engine.analysis.network_layout.nics import slots
 from planner.engine.analysis.network_layout.requirements import MIN_NICS
 from planner.engine.core.plan import Plan
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.mixed_speeds import slow_ports
-from planner.engine.designer.port_layout import FAST_GBPS
-from planner.engine.designer.rewiring import Layout, apply_layout
+from planner.engine.designer.networks.mixed_speeds import slow_ports
+from planner.engine.designer.networks.port_layout import FAST_GBPS
+from planner.engine.designer.networks.rewiring import Layout, apply_layout
+from planner.engine.designer.networks.wiring import (
+    duties,
+)
 from planner.engine.designer.stage import run_stages
 from planner.engine.designer.stages import (
     addresses,
@@ -29,9 +32,6 @@ from planner.engine.designer.stages import (
     vms,
     volumes,
     witness,
-)
-from planner.engine.designer.wiring import (
-    duties,
 )
 from planner.engine.rules import Level, check
 from planner.engine.schema import Directory, Network, Nic, Node, Storage, Switch

@@ -9,7 +9,7 @@ from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.purchase_marking import with_purchases_marked
 from planner.engine.designer.assumptions import assume_changes
-from planner.engine.designer.second_room import LINK_CABLES
+from planner.engine.designer.networks.second_room import LINK_CABLES
 from planner.engine.designer.stages.switches import switch_features
 from planner.engine.schema import NicTeam, Switch
 

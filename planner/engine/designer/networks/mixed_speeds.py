@@ -7,7 +7,7 @@ from planner.engine.analysis.network_layout.nics import nics_in_use, slots
 from planner.engine.analysis.network_layout.suggestion import suggest_wiring
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
-from planner.engine.designer.port_layout import FAST_GBPS
+from planner.engine.designer.networks.port_layout import FAST_GBPS
 from planner.engine.schema import Interface, Nic, Node
 
 

@@ -19,20 +19,20 @@ from planner.engine.core.paths import is_within, map_parts, path, values_at, wit
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.running.baseline import existing_device
 from planner.engine.designer.assumptions import assume_changes
+from planner.engine.designer.changes.successors import with_direct_cables_moved, with_own_addresses
 from planner.engine.designer.design import record_edit
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.nic_cards import cards_for, nic_kind, usual_nics
+from planner.engine.designer.networks.nic_cards import cards_for, nic_kind, usual_nics
+from planner.engine.designer.networks.port_layout import FAST_GBPS
+from planner.engine.designer.networks.port_patterns import NICS
+from planner.engine.designer.networks.port_speeds import suited_speed
+from planner.engine.designer.networks.port_traffic import has_direct_nics
 from planner.engine.designer.node_copies import fullest_node, next_node_name, with_node_count
-from planner.engine.designer.port_layout import FAST_GBPS
-from planner.engine.designer.port_patterns import NICS
-from planner.engine.designer.port_speeds import suited_speed
-from planner.engine.designer.port_traffic import has_direct_nics
 from planner.engine.designer.stage import run_stages
 from planner.engine.designer.stages import cable_ends, kept_array, servers
 from planner.engine.designer.stages.capacity import DRIVES
 from planner.engine.designer.stages.nodes import FEATURES
 from planner.engine.designer.stages.storage import POOL
-from planner.engine.designer.successors import with_direct_cables_moved, with_own_addresses
 from planner.engine.schema import Drive, Hba, Nic, Node, Processor
 from planner.engine.sizing.node_count import THREADS_PER_CORE
 from planner.engine.sizing.node_size import SOCKETS, usual_node_count

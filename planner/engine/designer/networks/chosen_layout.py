@@ -19,9 +19,14 @@ from planner.engine.core.hardware.array_types import uses_single_subnet
 from planner.engine.core.paths import Names, map_parts
 from planner.engine.core.plan import Plan
 from planner.engine.designer.edit import Edit
-from planner.engine.designer.nic_cards import nic_kind
-from planner.engine.designer.port_layout import PATHS, Wiring, has_virtual_nics, with_storage_apart
-from planner.engine.designer.port_traffic import (
+from planner.engine.designer.networks.nic_cards import nic_kind
+from planner.engine.designer.networks.port_layout import (
+    PATHS,
+    Wiring,
+    has_virtual_nics,
+    with_storage_apart,
+)
+from planner.engine.designer.networks.port_traffic import (
     Ports,
     entered_ports,
     fit_ports_to_plan,
@@ -34,11 +39,11 @@ from planner.engine.designer.port_traffic import (
     storage_nics,
     traffic_types,
 )
-from planner.engine.designer.rewiring import apply_wiring
+from planner.engine.designer.networks.rewiring import apply_wiring
+from planner.engine.designer.networks.teaming import teaming_of, usual_teaming
+from planner.engine.designer.networks.wiring import without_stale_cables
 from planner.engine.designer.stages.storage import POOL
 from planner.engine.designer.stages.switches import storage_switches
-from planner.engine.designer.teaming import teaming_of, usual_teaming
-from planner.engine.designer.wiring import without_stale_cables
 from planner.engine.schema import Node
 
 STORAGE = frozenset({"storage"})

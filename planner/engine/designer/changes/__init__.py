@@ -1,0 +1,1 @@
+"""Designs changes to a running cluster, and the cluster that replaces it."""

@@ -1,0 +1,1 @@
+"""Designs the cards, teams, networks and switches of a cluster."""
