@@ -21,7 +21,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import VERDICT_WORDS, and_list, pluralize
 from planner.engine.core.text.labels import label
 from planner.engine.core.text.subject_labels import field_at
-from planner.engine.documents.chapters.verdict_reason import (
+from planner.engine.documents.chapters.design.verdict_reason import (
     WITH_RISKS,
     decisive_questions,
     verdict_label,

@@ -11,7 +11,7 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_plan import build_plan
 from planner.engine.documents.build_steps.command_line import wrapped
 from planner.engine.documents.build_steps.plan_terms import BLOCK
-from planner.engine.documents.chapters.operation import duties
+from planner.engine.documents.chapters.operations.operation import duties
 from planner.engine.documents.content.steps import Commands
 from planner.engine.documents.html import document_html
 from planner.engine.rules import check

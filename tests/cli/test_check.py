@@ -9,7 +9,7 @@ import pytest
 from planner import cli
 from planner.cli.findings_text import finding_lines, read_finding
 from planner.engine import plan_json
-from planner.engine.documents.chapters.cover import cover
+from planner.engine.documents.chapters.design.cover import cover
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.rules import check
 from planner.engine.rules.problems import problems

@@ -14,7 +14,7 @@ from planner.engine.documents.build_progress import (
     earlier_attempts,
     step_progress,
 )
-from planner.engine.documents.chapters.build_record import build_record
+from planner.engine.documents.chapters.work.build_record import build_record
 from planner.engine.documents.content.document_info import Attempt
 from planner.engine.former_wording.released_titles import key_of_released_title
 from planner.engine.importers.build_record import read_record

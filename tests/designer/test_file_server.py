@@ -7,7 +7,7 @@ import pytest
 from planner.engine.analysis.failures import parse_components, simulate_failure
 from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.storage import port_table
+from planner.engine.documents.chapters.configuration.storage import port_table
 from planner.engine.documents.content.drawn import cluster_figure
 
 SEPARATE = "2 x 10, 2 x 25 RoCE"

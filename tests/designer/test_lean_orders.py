@@ -13,7 +13,7 @@ from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.designer.design import design
 from planner.engine.documents.build_plan import build_plan
-from planner.engine.documents.chapters.cover import cover
+from planner.engine.documents.chapters.design.cover import cover
 from planner.engine.rules import check
 from tests.documents.corpus import INFO, texts_of
 from tests.support.lean_jobs import (

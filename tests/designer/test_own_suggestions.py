@@ -4,7 +4,7 @@ import pytest
 
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.network_decisions import network_decisions
+from planner.engine.documents.chapters.design.network_decisions import network_decisions
 from planner.engine.rules import check
 from tests.support.kept_hosts import HOST, one_kept_host
 

@@ -8,7 +8,7 @@ import pytest
 
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_plan import build_plan
-from planner.engine.documents.chapters.prerequisites import team_sheets
+from planner.engine.documents.chapters.work.prerequisites import team_sheets
 from planner.engine.documents.content.blocks import Figure
 from planner.engine.rules import check
 from tests.designs import DESIGNS

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.documents.acceptance.numbered import CITABLE_FACTS, numbered_tests
-from planner.engine.documents.chapters.acceptance import acceptance_tests
+from planner.engine.documents.chapters.work.acceptance import acceptance_tests
 from planner.engine.rules.facts import facts
 from planner.engine.schema import Directory
 from tests.documents.build_steps.plans import by_key as steps_by_key, printed

@@ -14,7 +14,7 @@ from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.acceptance.test_cases import choose_failover_tests
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
-from planner.engine.documents.chapters.acceptance import untested_failures
+from planner.engine.documents.chapters.work.acceptance import untested_failures
 from planner.engine.schema import Quorum, Witness
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.build_steps.plans import printed

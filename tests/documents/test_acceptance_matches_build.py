@@ -8,8 +8,8 @@ from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.acceptance.vms import MAINTENANCE
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.plan_terms import hyper_v_switch_name
-from planner.engine.documents.chapters.acceptance import untested_failures
-from planner.engine.documents.chapters.operation import duties
+from planner.engine.documents.chapters.operations.operation import duties
+from planner.engine.documents.chapters.work.acceptance import untested_failures
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.build_steps.plans import by_key as steps_by_key, printed
 from tests.documents.corpus import plan_named

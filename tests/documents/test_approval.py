@@ -3,7 +3,11 @@
 import pytest
 
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.approval import ERASES_SERVERS, INTERRUPTS_DEVICES, approval
+from planner.engine.documents.chapters.design.approval import (
+    ERASES_SERVERS,
+    INTERRUPTS_DEVICES,
+    approval,
+)
 from planner.engine.documents.content.blocks import Text
 from planner.engine.rules import check
 from tests.support.owned import ARRAYS, SERVERS, SWITCHES, owning

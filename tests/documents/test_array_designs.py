@@ -8,8 +8,8 @@ from planner.engine.analysis.connections.cabled_ports import cabled_ports
 from planner.engine.analysis.connections.racks import racks
 from planner.engine.core.hardware.hosted_arrays import host_of, is_hosted, mirror_networks
 from planner.engine.documents.build_steps import steps
-from planner.engine.documents.chapters.procedures import procedures
-from planner.engine.documents.chapters.storage import array_table
+from planner.engine.documents.chapters.configuration.storage import array_table
+from planner.engine.documents.chapters.operations.procedures import procedures
 from planner.engine.rules.base import Unknown
 from planner.engine.rules.checks.network.addresses import duplicate_address
 from planner.engine.rules.checks.quorum.sites import replica_too_far_away

@@ -8,7 +8,7 @@ from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.designer.answering import derive
 from planner.engine.designer.topic_values import guests
 from planner.engine.documents.build_plan import annex, build_plan
-from planner.engine.documents.chapters.assumptions import assumed_values
+from planner.engine.documents.chapters.reasoning.assumptions import assumed_values
 from planner.engine.documents.html import document_html
 from planner.engine.rules import check
 from planner.engine.schema import Assumption

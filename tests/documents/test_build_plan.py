@@ -15,8 +15,8 @@ from planner.engine.documents.build_plan import annex, build_plan
 from planner.engine.documents.build_progress import Task
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.command_line import wrap_command
-from planner.engine.documents.chapters.acceptance import acceptance_tests
-from planner.engine.documents.chapters.failures import failure_matrix_blocks
+from planner.engine.documents.chapters.reasoning.failures import failure_matrix_blocks
+from planner.engine.documents.chapters.work.acceptance import acceptance_tests
 from planner.engine.documents.content.blocks import DASH, Figure, Heading, Table, TableCell
 from planner.engine.documents.content.boxes import progress_boxes, strip_common_prefix
 from planner.engine.documents.content.lean import lean

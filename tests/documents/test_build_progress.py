@@ -16,8 +16,8 @@ from planner.engine.documents.build_progress import (
     build_state,
     step_progress,
 )
-from planner.engine.documents.chapters.acceptance import acceptance_tests
-from planner.engine.documents.chapters.build_steps import stages
+from planner.engine.documents.chapters.work.acceptance import acceptance_tests
+from planner.engine.documents.chapters.work.build_steps import stages
 from planner.engine.documents.content.document_info import Attempt, DocumentInfo
 from planner.engine.documents.content.steps import StepBlock
 from planner.engine.documents.word.writer import write_word

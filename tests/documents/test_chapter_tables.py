@@ -2,8 +2,9 @@ import dataclasses
 
 import pytest
 
-from planner.engine.documents.chapters import findings, quorum, storage
-from planner.engine.documents.chapters.memory import memory as memory_of
+from planner.engine.documents.chapters.configuration import storage
+from planner.engine.documents.chapters.reasoning import findings, quorum
+from planner.engine.documents.chapters.reasoning.memory import memory as memory_of
 from planner.engine.documents.content.blocks import make_cell
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.html import document_engine

@@ -14,7 +14,7 @@ from planner.engine.designer.questions.volumes import VolumeRow
 from planner.engine.documents.build_steps.guesses import Guess
 from planner.engine.documents.change_chapters import team_values
 from planner.engine.documents.change_steps.blanks import with_guesses
-from planner.engine.documents.chapters.summary_failures import failures_by_kind
+from planner.engine.documents.chapters.design.summary_failures import failures_by_kind
 from planner.engine.recommendation import recommend
 from planner.engine.rules import RULES
 from planner.engine.schema import Observation

@@ -6,12 +6,12 @@ from dataclasses import replace
 from planner.engine.analysis.network_atc import intents
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.diagrams.text import ELLIPSIS
-from planner.engine.documents.chapters.iscsi_sessions import expected_paths
-from planner.engine.documents.chapters.nodes import nodes
-from planner.engine.documents.chapters.settings import settings
-from planner.engine.documents.chapters.storage_layout import storage_layout
-from planner.engine.documents.chapters.vms import MAX_ROWS, vms
-from planner.engine.documents.chapters.wiring import wiring
+from planner.engine.documents.chapters.configuration.iscsi_sessions import expected_paths
+from planner.engine.documents.chapters.configuration.nodes import nodes
+from planner.engine.documents.chapters.configuration.settings import settings
+from planner.engine.documents.chapters.configuration.storage_layout import storage_layout
+from planner.engine.documents.chapters.configuration.vms import MAX_ROWS, vms
+from planner.engine.documents.chapters.configuration.wiring import wiring
 from planner.engine.documents.content.blocks import Figure, Heading, Table, TableCell
 from planner.engine.documents.content.lean import fit_columns, lean
 from tests.documents.corpus import for_every_plan, plan_named, random_answers, texts_of

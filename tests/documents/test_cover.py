@@ -9,7 +9,7 @@ import pytest
 
 from planner.engine.diagrams.cluster import draw_cluster, standalone_svg
 from planner.engine.documents.build_plan import build_plan
-from planner.engine.documents.chapters.cover import subtitle
+from planner.engine.documents.chapters.design.cover import subtitle
 from planner.engine.documents.content.blocks import Figure
 from planner.engine.documents.html import document_html
 from planner.engine.documents.pdf.typesetter import Typesetter

@@ -8,15 +8,18 @@ from planner.engine.analysis.failures import failure_matrix
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.topic_values import guests
 from planner.engine.documents.cable_sheet import cables
-from planner.engine.documents.chapters.approval import approval
-from planner.engine.documents.chapters.bill_of_materials import materials
-from planner.engine.documents.chapters.decisions import decisions
-from planner.engine.documents.chapters.failure_summary import describe_result, failure_table
-from planner.engine.documents.chapters.nodes import network_tables
-from planner.engine.documents.chapters.storage import array_table
-from planner.engine.documents.chapters.storage_sizing import storage_sizing
-from planner.engine.documents.chapters.verdict_reason import verdict_label
-from planner.engine.documents.chapters.vms import vms
+from planner.engine.documents.chapters.configuration.nodes import network_tables
+from planner.engine.documents.chapters.configuration.storage import array_table
+from planner.engine.documents.chapters.configuration.vms import vms
+from planner.engine.documents.chapters.design.approval import approval
+from planner.engine.documents.chapters.design.bill_of_materials import materials
+from planner.engine.documents.chapters.design.decisions import decisions
+from planner.engine.documents.chapters.design.storage_sizing import storage_sizing
+from planner.engine.documents.chapters.design.verdict_reason import verdict_label
+from planner.engine.documents.chapters.reasoning.failure_summary import (
+    describe_result,
+    failure_table,
+)
 from planner.engine.documents.deal.uncounted import may_also_need
 from planner.engine.documents.network_sheets import roce_ports
 from planner.engine.documents.prerequisites.assumed import assumed_statements

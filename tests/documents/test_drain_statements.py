@@ -9,7 +9,7 @@ from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.core.paths import replace_at
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.acceptance.conditions import maintenance_limit
-from planner.engine.documents.chapters.node_drain import (
+from planner.engine.documents.chapters.reasoning.node_drain import (
     drain_answer,
     drain_one_by_one,
     round_answer,

@@ -6,8 +6,9 @@ import pytest
 
 from planner.engine.core.plan import VERSIONS
 from planner.engine.documents.acceptance.vms import MAINTENANCE
-from planner.engine.documents.chapters import operation, sources
-from planner.engine.documents.chapters.procedures import procedures
+from planner.engine.documents.chapters.operations import operation
+from planner.engine.documents.chapters.operations.procedures import procedures
+from planner.engine.documents.chapters.reasoning import sources
 from planner.engine.documents.content.steps import prose
 from planner.engine.rules import check
 from planner.engine.rules.facts import facts

@@ -7,13 +7,13 @@ from dataclasses import replace
 from planner.engine.analysis.failures.prerequisites import failure_prerequisites
 from planner.engine.diagrams.cluster import draw_cluster, standalone_svg
 from planner.engine.documents.build_plan import build_plan
-from planner.engine.documents.chapters.failure_summary import failure_caveats
-from planner.engine.documents.chapters.nodes import nodes
-from planner.engine.documents.chapters.settings import notes, settings
-from planner.engine.documents.chapters.sizing import sizing
-from planner.engine.documents.chapters.storage_layout import storage_layout
-from planner.engine.documents.chapters.vms import vms
-from planner.engine.documents.chapters.wiring import wiring
+from planner.engine.documents.chapters.configuration.nodes import nodes
+from planner.engine.documents.chapters.configuration.settings import notes, settings
+from planner.engine.documents.chapters.configuration.storage_layout import storage_layout
+from planner.engine.documents.chapters.configuration.vms import vms
+from planner.engine.documents.chapters.configuration.wiring import wiring
+from planner.engine.documents.chapters.design.sizing import sizing
+from planner.engine.documents.chapters.reasoning.failure_summary import failure_caveats
 from planner.engine.importers.cluster_report import lay_over, new_plan, read_cluster_report
 from planner.engine.rules import check
 from planner.engine.schema import Storage

@@ -5,7 +5,10 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.analysis.failures import failure_matrix
-from planner.engine.documents.chapters.failure_summary import describe_result, failure_table
+from planner.engine.documents.chapters.reasoning.failure_summary import (
+    describe_result,
+    failure_table,
+)
 from tests.documents.corpus import for_every_plan, plan_named
 
 TWO_SITES = "design:two_sites"

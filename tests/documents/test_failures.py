@@ -1,4 +1,4 @@
-from planner.engine.documents.chapters.failures import restart_blocks
+from planner.engine.documents.chapters.reasoning.failures import restart_blocks
 from planner.engine.documents.content.blocks import Text
 from planner.engine.schema import CapacityPolicy
 from tests.documents.test_chapter_tables import texts

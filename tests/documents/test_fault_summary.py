@@ -1,6 +1,6 @@
 """Tests that the documents of a cluster with faults agree with themselves."""
 
-from planner.engine.documents.chapters.summary_failures import failures_by_kind
+from planner.engine.documents.chapters.design.summary_failures import failures_by_kind
 from planner.engine.recommendation.headline import assessment_headline
 from planner.engine.rules import check
 from tests.support.builders import example

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.documents.chapters.annex import forecast_blocks
+from planner.engine.documents.chapters.reasoning.annex import forecast_blocks
 from planner.engine.rules import check
 from planner.engine.validation.forecast import forecast
 from tests.support.builders import example

@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.cable_sheet import cables
-from planner.engine.documents.chapters.prerequisites import firewall_table
+from planner.engine.documents.chapters.work.prerequisites import firewall_table
 from planner.engine.documents.prerequisites import prerequisites
 from tests.documents.test_port_tables import one_row_per_port
 from tests.support.builders import a_vm, a_vm_nic, example

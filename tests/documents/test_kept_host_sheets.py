@@ -16,15 +16,15 @@ from planner.engine.documents.build_steps.conversion.procedure import ROLL_BACK
 from planner.engine.documents.build_steps.kept_hosts.esxi import empty_esxi_host
 from planner.engine.documents.build_steps.move import retire_hosts
 from planner.engine.documents.build_steps.step_list import step_data
-from planner.engine.documents.chapters.approval import erasure_warning
-from planner.engine.documents.chapters.cover import cover
-from planner.engine.documents.chapters.migration_schedule import (
+from planner.engine.documents.chapters.design.approval import erasure_warning
+from planner.engine.documents.chapters.design.cover import cover
+from planner.engine.documents.chapters.design.overview import summary_chapter
+from planner.engine.documents.chapters.work.migration_schedule import (
     migration_notices,
     migration_schedule,
 )
-from planner.engine.documents.chapters.overview import summary_chapter
-from planner.engine.documents.chapters.prerequisites import team_sheets
-from planner.engine.documents.chapters.team_turns import turn_checklist, turn_warning
+from planner.engine.documents.chapters.work.prerequisites import team_sheets
+from planner.engine.documents.chapters.work.team_turns import turn_checklist, turn_warning
 from planner.engine.documents.content.blocks import Figure
 from planner.engine.documents.host_turns import host_turns
 from planner.engine.documents.register_sheets import acceptance_tests, editable_registers

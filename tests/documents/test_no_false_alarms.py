@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.engine.analysis.failures import Component, simulate_failure
-from planner.engine.documents.chapters.sizing import sizing
+from planner.engine.documents.chapters.design.sizing import sizing
 from planner.engine.rules import check
 from tests.documents.corpus import plan_named, texts_of
 from tests.documents.test_opening_chapters import TWO_NODES, text_of

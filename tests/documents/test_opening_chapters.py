@@ -12,14 +12,14 @@ from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.analysis.failures import Component, failure_matrix, simulate_failure
 from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.analysis.placement.tolerance import placement_tolerance
-from planner.engine.documents.chapters.decisions import decisions
-from planner.engine.documents.chapters.failure_summary import failure_table
-from planner.engine.documents.chapters.overview import overview
-from planner.engine.documents.chapters.remediations import remediations
-from planner.engine.documents.chapters.resilience import sized_failures
-from planner.engine.documents.chapters.sizing import sizing
-from planner.engine.documents.chapters.summary import describe_design
-from planner.engine.documents.chapters.summary_failures import failures_by_kind, name_kinds
+from planner.engine.documents.chapters.design.decisions import decisions
+from planner.engine.documents.chapters.design.overview import overview
+from planner.engine.documents.chapters.design.resilience import sized_failures
+from planner.engine.documents.chapters.design.sizing import sizing
+from planner.engine.documents.chapters.design.summary import describe_design
+from planner.engine.documents.chapters.design.summary_failures import failures_by_kind, name_kinds
+from planner.engine.documents.chapters.reasoning.failure_summary import failure_table
+from planner.engine.documents.chapters.reasoning.remediations import remediations
 from planner.engine.documents.content.blocks import Table
 from planner.engine.rules import check
 from planner.engine.schema import Certification, Quorum, Witness

@@ -6,10 +6,10 @@ import pytest
 
 from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.acceptance.vms import MAINTENANCE
-from planner.engine.documents.chapters.procedures import procedures
-from planner.engine.documents.chapters.settings import settings
-from planner.engine.documents.chapters.sizing import sizing
-from planner.engine.documents.chapters.vms import vms
+from planner.engine.documents.chapters.configuration.settings import settings
+from planner.engine.documents.chapters.configuration.vms import vms
+from planner.engine.documents.chapters.design.sizing import sizing
+from planner.engine.documents.chapters.operations.procedures import procedures
 from planner.engine.schema import Assumption
 from tests.documents.build_steps.plans import by_key, printed
 from tests.documents.corpus import plan_named, texts_of

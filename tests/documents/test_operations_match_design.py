@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.acceptance.vms import MAINTENANCE
-from planner.engine.documents.chapters.acceptance import untested_failures
+from planner.engine.documents.chapters.work.acceptance import untested_failures
 from planner.engine.schema import Quorum, Witness
 from tests.documents.corpus import plan_named
 from tests.documents.test_operating_advice import acceptance, procedure

@@ -8,7 +8,7 @@ from planner.cli.failures import loss_lines
 from planner.engine.analysis.failures import failure_matrix, simulate_failure
 from planner.engine.analysis.failures.effects import LABELS, NO_LIVE_MIGRATION, Outage, Symptom
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.failure_summary import failure_table
+from planner.engine.documents.chapters.reasoning.failure_summary import failure_table
 from planner.engine.documents.proposal.failures import outcome_of
 from planner.web.analysis.failure_outcome import failure_outcome
 from planner.web.analysis.failures import matrix_rows

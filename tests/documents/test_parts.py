@@ -14,11 +14,11 @@ from planner.engine import plan_json
 from planner.engine.core.paths import map_parts
 from planner.engine.core.text.formatting import gib
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.bill_of_materials import materials
-from planner.engine.documents.chapters.summary_failures import failures_by_kind
-from planner.engine.documents.chapters.summary_tables import purchase_table
-from planner.engine.documents.chapters.values import REPEATED_LUNS, values
-from planner.engine.documents.chapters.wiring import cabling
+from planner.engine.documents.chapters.configuration.values import REPEATED_LUNS, values
+from planner.engine.documents.chapters.configuration.wiring import cabling
+from planner.engine.documents.chapters.design.bill_of_materials import materials
+from planner.engine.documents.chapters.design.summary_failures import failures_by_kind
+from planner.engine.documents.chapters.design.summary_tables import purchase_table
 from planner.engine.documents.content.blocks import Bullets, Panels, Table
 from planner.engine.documents.optional_chapters import PARTS
 from planner.engine.documents.printing import build_plan_document

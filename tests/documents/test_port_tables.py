@@ -8,7 +8,7 @@ import pytest
 from planner.engine.analysis.connections.cabled_ports import cabled_ports
 from planner.engine.core.paths import map_parts
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.port_tables import port_tables
+from planner.engine.documents.chapters.configuration.port_tables import port_tables
 from planner.engine.documents.content.blocks import DASH, Panels, Table
 from planner.engine.schema import ArrayPort, Storage, Switch, VirtualSwitch
 from tests.documents.corpus import for_every_plan, plan_named

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.documents.build_steps.data_file import cluster_data
-from planner.engine.documents.chapters.prerequisites import firewall_table
+from planner.engine.documents.chapters.work.prerequisites import firewall_table
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from tests.documents.corpus import plan_named, sheets_of
 from tests.documents.test_host_prerequisites import ISCSI, asked, step_of

@@ -5,7 +5,7 @@ from typing import get_args
 import pytest
 
 from planner.engine.core.paths import with_value
-from planner.engine.documents.chapters.prerequisites import firewall_table
+from planner.engine.documents.chapters.work.prerequisites import firewall_table
 from planner.engine.documents.prerequisites import Owner, prerequisites
 from planner.engine.documents.prerequisites.facilities import rack_rows
 from planner.engine.rules.facts import facts

@@ -3,7 +3,7 @@
 import pytest
 
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.quorum import quorum_outcomes
+from planner.engine.documents.chapters.reasoning.quorum import quorum_outcomes
 from planner.engine.schema import Quorum, Witness
 from tests.support.builders import a_node, a_plan
 

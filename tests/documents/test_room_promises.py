@@ -10,7 +10,7 @@ from planner.engine.analysis.connections.port_speeds import port_speed
 from planner.engine.analysis.connections.route_cables import cables_by_route
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.acceptance.numbered import numbered_tests
-from planner.engine.documents.chapters.room_failures import room_conditions
+from planner.engine.documents.chapters.reasoning.room_failures import room_conditions
 from tests.documents.proposal.test_commercial_terms import line, scope
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.test_parts import blocks_of

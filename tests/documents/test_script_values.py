@@ -7,11 +7,11 @@ from planner.engine.analysis.unnamed_vms import unnamed_vms
 from planner.engine.core.plan import at_least
 from planner.engine.documents.build_steps.data_file import plan_data
 from planner.engine.documents.build_steps.psd1 import Shown
-from planner.engine.documents.chapters.nodes import nodes
-from planner.engine.documents.chapters.settings import settings
-from planner.engine.documents.chapters.storage_layout import storage_layout
-from planner.engine.documents.chapters.vms import vms
-from planner.engine.documents.chapters.wiring import cabling, wiring
+from planner.engine.documents.chapters.configuration.nodes import nodes
+from planner.engine.documents.chapters.configuration.settings import settings
+from planner.engine.documents.chapters.configuration.storage_layout import storage_layout
+from planner.engine.documents.chapters.configuration.vms import vms
+from planner.engine.documents.chapters.configuration.wiring import cabling, wiring
 from planner.engine.documents.content.blocks import Table, Text
 from tests.documents.corpus import for_every_plan, plan_named
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from planner.engine.documents.chapters.iscsi_sessions import expected_paths
+from planner.engine.documents.chapters.configuration.iscsi_sessions import expected_paths
 from planner.engine.schema import ArrayPort, Mpio
 from tests.support.builders import (
     a_network,

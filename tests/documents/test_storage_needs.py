@@ -6,7 +6,7 @@ from planner.engine.analysis.capacity.storage_need import needed_array_gib
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.designer.answering import derive
 from planner.engine.designer.stages.vms import vm_row
-from planner.engine.documents.chapters.storage_sizing import storage_sizing
+from planner.engine.documents.chapters.design.storage_sizing import storage_sizing
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.owned_materials import TOO_SMALL
 from tests.sizing.answer_sets import THREE_NODES

@@ -10,12 +10,12 @@ from planner.engine.analysis.failures import failure_matrix
 from planner.engine.core.paths import map_parts
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_plan import build_plan
-from planner.engine.documents.chapters.assumptions import assumed_values
-from planner.engine.documents.chapters.decisions import decisions
-from planner.engine.documents.chapters.failure_summary import failure_table
-from planner.engine.documents.chapters.remediations import remediations
-from planner.engine.documents.chapters.sizing import sizing
-from planner.engine.documents.chapters.storage_sizing import storage_sizing
+from planner.engine.documents.chapters.design.decisions import decisions
+from planner.engine.documents.chapters.design.sizing import sizing
+from planner.engine.documents.chapters.design.storage_sizing import storage_sizing
+from planner.engine.documents.chapters.reasoning.assumptions import assumed_values
+from planner.engine.documents.chapters.reasoning.failure_summary import failure_table
+from planner.engine.documents.chapters.reasoning.remediations import remediations
 from planner.engine.documents.content.blocks import DASH, Table
 from planner.engine.documents.html import document_html
 from planner.engine.recommendation import recommend

@@ -6,10 +6,10 @@ import pytest
 
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.analysis.failures.prerequisites import failure_prerequisites
-from planner.engine.documents.chapters.decisions import decisions
-from planner.engine.documents.chapters.failure_summary import failure_table
-from planner.engine.documents.chapters.recovery import recovery_table
-from planner.engine.documents.chapters.resilience import describe_growth
+from planner.engine.documents.chapters.design.decisions import decisions
+from planner.engine.documents.chapters.design.resilience import describe_growth
+from planner.engine.documents.chapters.operations.recovery import recovery_table
+from planner.engine.documents.chapters.reasoning.failure_summary import failure_table
 from planner.engine.schema import CapacityPolicy, Directory, Quorum, RecoveryGroup, Witness
 from tests.documents.corpus import NAMES, plan_named
 from tests.documents.test_opening_chapters import TWO_NODES, summary_of, text_of

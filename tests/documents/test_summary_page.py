@@ -11,8 +11,8 @@ from lxml import html
 
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.diagrams.cluster.labels import SPEC
-from planner.engine.documents.chapters.overview import advise
-from planner.engine.documents.chapters.summary_tables import purchase_table
+from planner.engine.documents.chapters.design.overview import advise
+from planner.engine.documents.chapters.design.summary_tables import purchase_table
 from planner.engine.documents.content.blocks import TEXT_WIDTH_MM, Callout, Figure, Panels, Table
 from planner.engine.documents.content.drawn import fitted_drawings
 from planner.engine.documents.html import document_html

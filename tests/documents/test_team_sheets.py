@@ -8,7 +8,7 @@ from planner.engine.core.editing.assumptions import confirm
 from planner.engine.core.paths import path
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.change_chapters.team_sheets import team_sheets as change_sheets
-from planner.engine.documents.chapters.prerequisites import team_sheets
+from planner.engine.documents.chapters.work.prerequisites import team_sheets
 from planner.engine.documents.content.blocks import Panels, Table
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.open_questions.placeholders import ADDRESSES

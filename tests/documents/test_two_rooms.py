@@ -2,7 +2,7 @@
 
 from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.room_failures import room_outcomes
+from planner.engine.documents.chapters.reasoning.room_failures import room_outcomes
 from planner.engine.documents.prerequisites.switch_links import links_and_uplinks
 from planner.engine.documents.proposal.english.site_conditions import site_proviso
 from planner.engine.offers.bill_of_materials import bill_of_materials

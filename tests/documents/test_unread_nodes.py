@@ -10,10 +10,10 @@ from planner.engine.analysis.failures import failure_matrix
 from planner.engine.core.text.formatting import number
 from planner.engine.diagrams.cluster import draw_cluster, standalone_svg
 from planner.engine.documents.build_plan import build_plan
-from planner.engine.documents.chapters.as_built import unread_warning
-from planner.engine.documents.chapters.nodes import nodes
-from planner.engine.documents.chapters.remediations import remediations
-from planner.engine.documents.chapters.sizing import sizing
+from planner.engine.documents.chapters.configuration.nodes import nodes
+from planner.engine.documents.chapters.design.sizing import sizing
+from planner.engine.documents.chapters.reasoning.remediations import remediations
+from planner.engine.documents.chapters.work.as_built import unread_warning
 from planner.engine.importers.cluster_report import new_plan, read_cluster_report
 from planner.engine.rules import check
 from tests.documents.conftest import INFO

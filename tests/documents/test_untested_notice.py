@@ -3,7 +3,7 @@
 import pytest
 
 from planner.engine.documents.build_steps.script_folder import script_folder
-from planner.engine.documents.chapters.build_steps import stages
+from planner.engine.documents.chapters.work.build_steps import stages
 from planner.engine.documents.content.blocks import Callout
 from planner.engine.rules import check
 from tests.documents.conftest import INFO

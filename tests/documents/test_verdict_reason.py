@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.documents.chapters.overview import overview
+from planner.engine.documents.chapters.design.overview import overview
 from planner.engine.rules import Level, check
 from planner.engine.schema import Certification
 from tests.documents.conftest import INFO, example

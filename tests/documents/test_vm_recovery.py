@@ -6,9 +6,9 @@ import pytest
 
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.documents.build_steps.recovery import other_site
-from planner.engine.documents.chapters.failure_summary import failure_table
-from planner.engine.documents.chapters.recovery import recovery_table
-from planner.engine.documents.chapters.resilience import node_failure_sentence
+from planner.engine.documents.chapters.design.resilience import node_failure_sentence
+from planner.engine.documents.chapters.operations.recovery import recovery_table
+from planner.engine.documents.chapters.reasoning.failure_summary import failure_table
 from planner.engine.schema import RecoveryGroup, Vm, VmDisk
 from tests.documents.corpus import plan_named
 

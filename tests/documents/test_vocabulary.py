@@ -8,8 +8,8 @@ import pytest
 from planner.engine.core.plan import at_least
 from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.assumptions import assumed_values
-from planner.engine.documents.chapters.resilience import is_redundant
+from planner.engine.documents.chapters.design.resilience import is_redundant
+from planner.engine.documents.chapters.reasoning.assumptions import assumed_values
 from tests.documents.corpus import (
     document_named,
     for_every_plan,

@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.licenses import by_failures
+from planner.engine.documents.chapters.reasoning.licenses import by_failures
 from planner.engine.documents.proposal.english.prices import prices
 from planner.engine.offers.licenses import license_pieces
 from tests.documents.proposal.test_commercial_terms import prepared

@@ -12,7 +12,7 @@ from planner.engine.comparison.changes import changes
 from planner.engine.core.field_paths import leaves
 from planner.engine.core.text import labels
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.configuration import names_text
+from planner.engine.documents.chapters.configuration.shared_tables import names_text
 from planner.engine.importers.vms import list_layout
 from planner.engine.importers.vms.column_meanings import MEANINGS
 from planner.engine.importers.vms.files import read_inventory

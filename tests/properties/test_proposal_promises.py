@@ -16,8 +16,8 @@ from planner.engine.core.editing.assumptions import assumed_places, confirm
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.guessed_hardware import assumes_client_feeds
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.resilience import worst_impact
-from planner.engine.documents.chapters.summary_failures import worst_failures
+from planner.engine.documents.chapters.design.resilience import worst_impact
+from planner.engine.documents.chapters.design.summary_failures import worst_failures
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.proposal.english.headroom import capacity
 from planner.engine.documents.proposal.failures import SUBJECTS, outcome_of

@@ -18,7 +18,7 @@ from planner.engine import plan_json
 from planner.engine.core.paths import map_parts
 from planner.engine.core.running.baseline import start_change, without_baseline
 from planner.engine.core.running.purchase_marking import with_upgrades_marked
-from planner.engine.documents.chapters.summary_tables import purchase_table
+from planner.engine.documents.chapters.design.summary_tables import purchase_table
 from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.licenses import split_packs

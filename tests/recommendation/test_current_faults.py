@@ -12,7 +12,7 @@ from planner.engine.comparison.changes import changes
 from planner.engine.core.editing.accepted_findings import remove_accepted
 from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.running.health import was_found_healthy, without_health
-from planner.engine.documents.chapters.summary_failures import CAPTION, worst_failures
+from planner.engine.documents.chapters.design.summary_failures import CAPTION, worst_failures
 from planner.engine.recommendation.headline import assessment_headline
 from planner.engine.rules import check
 from planner.engine.rules.problems import problems

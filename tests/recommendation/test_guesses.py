@@ -10,7 +10,7 @@ from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.placement.unplaced_vms import certainly_lacks_room
 from planner.engine.change_plan.guesses.headroom import headroom_statements
 from planner.engine.documents.build_plan import build_plan
-from planner.engine.documents.chapters.overview import overview
+from planner.engine.documents.chapters.design.overview import overview
 from planner.engine.documents.html import document_html
 from planner.engine.documents.open_questions import open_questions
 from planner.engine.documents.proposal.preparation import document, prepare

@@ -4,7 +4,7 @@ import pytest
 
 from clusterwright import quick_start
 from planner.engine.core.paths import with_value
-from planner.engine.documents.chapters.room_failures import room_conditions, room_outcomes
+from planner.engine.documents.chapters.reasoning.room_failures import room_conditions, room_outcomes
 from planner.engine.documents.proposal.english.risks import CONSEQUENCE_OF, risks
 from planner.engine.recommendation import recommend
 from planner.engine.rules import Level, check

@@ -3,7 +3,7 @@
 import re
 from typing import get_args
 
-from planner.engine.documents.chapters.findings import ORIGINS
+from planner.engine.documents.chapters.reasoning.findings import ORIGINS
 from planner.engine.rules import RULES, Level
 from planner.engine.rules.facts import Origin, facts
 from planner.web.rules.catalogue import ORIGIN_CHOICES, ORIGIN_WORDS

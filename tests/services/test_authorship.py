@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.documents.chapters.cover import cover, facts
+from planner.engine.documents.chapters.design.cover import cover, facts
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.rules import check
 from planner.engine.schema import Client

@@ -8,7 +8,7 @@ from django.utils.html import strip_tags
 
 from planner.engine.core.text.formatting import storage_size
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.growth import years
+from planner.engine.documents.chapters.reasoning.growth import years
 from planner.engine.documents.proposal.english.pieces import price_name
 from planner.engine.documents.proposal.english.stored_prices import is_name_of
 from planner.engine.offers.schema import Piece

@@ -10,9 +10,46 @@ from planner.engine.documents.build_steps.beside_cluster import printed_plan, re
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
 from planner.engine.documents.change_chapters import change_sections
 from planner.engine.documents.change_chapters.approval_page import change_subtitle, change_title
-from planner.engine.documents.chapters.annex import chapters
-from planner.engine.documents.chapters.approval import approval
-from planner.engine.documents.chapters.as_built import (
+from planner.engine.documents.chapters.configuration.nodes import nodes
+from planner.engine.documents.chapters.configuration.settings import notes, settings
+from planner.engine.documents.chapters.configuration.storage_layout import storage_layout
+from planner.engine.documents.chapters.configuration.values import REPEATED_LUNS, values
+from planner.engine.documents.chapters.configuration.vms import vms
+from planner.engine.documents.chapters.configuration.wiring import cabling, wiring
+from planner.engine.documents.chapters.design.approval import approval
+from planner.engine.documents.chapters.design.bill_of_materials import materials
+from planner.engine.documents.chapters.design.cover import (
+    cover,
+    document_control,
+    document_name,
+    facts,
+    subtitle,
+)
+from planner.engine.documents.chapters.design.decisions import decisions
+from planner.engine.documents.chapters.design.overview import (
+    advise,
+    overview,
+    summary_chapter,
+    summary_heading,
+)
+from planner.engine.documents.chapters.design.question_table import (
+    later_questions,
+    question_table,
+    with_placeholder_warning,
+)
+from planner.engine.documents.chapters.design.sizing import sizing
+from planner.engine.documents.chapters.operations.operation import handover
+from planner.engine.documents.chapters.operations.recovery import recovery_table
+from planner.engine.documents.chapters.reasoning.annex import chapters
+from planner.engine.documents.chapters.reasoning.changes import (
+    Chapter,
+    PlanState,
+    changes_sections,
+    compared_revisions,
+)
+from planner.engine.documents.chapters.reasoning.failure_summary import failure_details
+from planner.engine.documents.chapters.reasoning.remediations import remediations
+from planner.engine.documents.chapters.work.as_built import (
     SCOPE,
     as_built,
     configuration_caveat,
@@ -21,48 +58,14 @@ from planner.engine.documents.chapters.as_built import (
     sizing_caveat,
     with_unknown_values,
 )
-from planner.engine.documents.chapters.bill_of_materials import materials
-from planner.engine.documents.chapters.build_record import build_record
-from planner.engine.documents.chapters.build_steps import stages
-from planner.engine.documents.chapters.changes import (
-    Chapter,
-    PlanState,
-    changes_sections,
-    compared_revisions,
+from planner.engine.documents.chapters.work.build_record import build_record
+from planner.engine.documents.chapters.work.build_steps import stages
+from planner.engine.documents.chapters.work.migration_schedule import (
+    migration_schedule,
+    obstacle_notice,
 )
-from planner.engine.documents.chapters.cover import (
-    cover,
-    document_control,
-    document_name,
-    facts,
-    subtitle,
-)
-from planner.engine.documents.chapters.decisions import decisions
-from planner.engine.documents.chapters.failure_summary import failure_details
-from planner.engine.documents.chapters.migration_schedule import migration_schedule, obstacle_notice
-from planner.engine.documents.chapters.nodes import nodes
-from planner.engine.documents.chapters.operation import handover
-from planner.engine.documents.chapters.overview import (
-    advise,
-    overview,
-    summary_chapter,
-    summary_heading,
-)
-from planner.engine.documents.chapters.prerequisites import team_sheets
-from planner.engine.documents.chapters.question_table import (
-    later_questions,
-    question_table,
-    with_placeholder_warning,
-)
-from planner.engine.documents.chapters.recovery import recovery_table
-from planner.engine.documents.chapters.remediations import remediations
-from planner.engine.documents.chapters.settings import notes, settings
-from planner.engine.documents.chapters.sizing import sizing
-from planner.engine.documents.chapters.storage_layout import storage_layout
-from planner.engine.documents.chapters.team_turns import turn_warning
-from planner.engine.documents.chapters.values import REPEATED_LUNS, values
-from planner.engine.documents.chapters.vms import vms
-from planner.engine.documents.chapters.wiring import cabling, wiring
+from planner.engine.documents.chapters.work.prerequisites import team_sheets
+from planner.engine.documents.chapters.work.team_turns import turn_warning
 from planner.engine.documents.confirmed_values import confirmed_values
 from planner.engine.documents.content.blocks import Block, Section, Table, Text
 from planner.engine.documents.content.document import (

@@ -32,7 +32,7 @@ from planner.engine.documents.build_steps.switch_ports import (
     carried_networks,
     vlan_and_name,
 )
-from planner.engine.documents.chapters.configuration import switch_port_text
+from planner.engine.documents.chapters.configuration.shared_tables import switch_port_text
 from planner.engine.importers.build_workbook.layout import Cell, SheetLayout, cells_to_fill
 from planner.engine.schema import ArrayPort, Cable, Hba, Nic, Node, StorageArray, Switch
 

@@ -38,20 +38,20 @@ from planner.engine.documents.change_chapters.tasks import (
     rollback_section,
     save_values,
 )
-from planner.engine.documents.chapters.acceptance import (
+from planner.engine.documents.chapters.design.own_decisions import arrangements
+from planner.engine.documents.chapters.work.acceptance import (
     WITHOUT_STEPS,
     acceptance_block,
     with_precautions,
 )
-from planner.engine.documents.chapters.build_steps import (
+from planner.engine.documents.chapters.work.build_steps import (
     build_notice,
     remedy_blocks,
     stage_opening,
     step_block,
     upgrade_overview,
 )
-from planner.engine.documents.chapters.confirmation_tables import confirmations
-from planner.engine.documents.chapters.own_decisions import arrangements
+from planner.engine.documents.chapters.work.confirmation_tables import confirmations
 from planner.engine.documents.content.blocks import Block, Callout, Section, Strong
 from planner.engine.documents.content.steps import AcceptanceTable, StepBlock
 

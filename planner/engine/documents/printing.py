@@ -3,7 +3,7 @@
 from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.engine.documents.build_plan import annex, build_plan, changes_annex
-from planner.engine.documents.chapters.changes import PlanState
+from planner.engine.documents.chapters.reasoning.changes import PlanState
 from planner.engine.documents.content.document import Document
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.pdf.typesetter import Typesetter

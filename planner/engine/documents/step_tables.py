@@ -10,12 +10,12 @@ from planner.engine.documents.build_steps.plan_terms import is_2008r2
 from planner.engine.documents.change_chapters.new_cluster import NEW_CABLES, replacement_sheets
 from planner.engine.documents.change_chapters.team_sheets import team_sheets as change_sheets
 from planner.engine.documents.change_steps import INTRODUCTION
-from planner.engine.documents.chapters.build_steps import build_instructions
-from planner.engine.documents.chapters.prerequisites import team_sheets
-from planner.engine.documents.chapters.team_turns import turn_warning
-from planner.engine.documents.chapters.values import values
-from planner.engine.documents.chapters.vms import vms
-from planner.engine.documents.chapters.wiring import cabling
+from planner.engine.documents.chapters.configuration.values import values
+from planner.engine.documents.chapters.configuration.vms import vms
+from planner.engine.documents.chapters.configuration.wiring import cabling
+from planner.engine.documents.chapters.work.build_steps import build_instructions
+from planner.engine.documents.chapters.work.prerequisites import team_sheets
+from planner.engine.documents.chapters.work.team_turns import turn_warning
 from planner.engine.documents.content.blocks import Block, Bullets, Section
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.optional_chapters import CHAPTERS

@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 from planner.engine.core.text.formatting import VERDICT_WORDS
-from planner.engine.documents.chapters.verdict_reason import (
+from planner.engine.documents.chapters.design.verdict_reason import (
     IF_CERTIFIED_WITH_RISKS,
     SUPPORT_ENDED,
     WITH_RISKS,

@@ -19,7 +19,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import TIMES, choice, gbps
 from planner.engine.core.text.labels import version_name
 from planner.engine.core.text.name_ranges import abbreviate_names
-from planner.engine.documents.chapters.resilience import in_words
+from planner.engine.documents.chapters.design.resilience import in_words
 from planner.engine.schema import Certification, Hba, Nic, Node, StorageArray
 from planner.web.wizard.fields import Choice, Option, TextField
 from planner.web.wizard.layout import Include, Live, MoreOptions, stacked

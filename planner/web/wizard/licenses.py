@@ -24,7 +24,7 @@ from planner.engine.core.workload.vms import total_load
 from planner.engine.designer.changes.running_cluster import is_description
 from planner.engine.designer.license_costs import list_cost
 from planner.engine.designer.questions.answers import Answers
-from planner.engine.documents.chapters.license_count import describe_license_count
+from planner.engine.documents.chapters.reasoning.license_count import describe_license_count
 from planner.engine.schema import OwnedLicenses
 from planner.engine.schema.fields import Edition
 from planner.engine.sizing.licenses import round_half_up

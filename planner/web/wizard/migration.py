@@ -8,7 +8,7 @@ from planner.engine.change_plan.new_cluster.states import running_only
 from planner.engine.change_plan.task import last_day_of
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import date, pluralize
-from planner.engine.documents.chapters.resilience import in_words
+from planner.engine.documents.chapters.design.resilience import in_words
 from planner.engine.vm_moves.choices import chosen_method, source_platform
 from planner.engine.vm_moves.methods import METHODS
 

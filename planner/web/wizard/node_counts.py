@@ -12,7 +12,7 @@ from planner.engine.designer.answering import answers_of
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.stages.servers import with_processors_for, without_assumed_sizes
-from planner.engine.documents.chapters.resilience import in_words
+from planner.engine.documents.chapters.design.resilience import in_words
 from planner.engine.schema import Node
 from planner.engine.sizing.node_count import (
     in_sites,

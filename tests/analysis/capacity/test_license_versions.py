@@ -2,7 +2,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.documents.chapters.licenses import by_failures
+from planner.engine.documents.chapters.reasoning.licenses import by_failures
 from planner.engine.offers.licenses import license_pieces
 from planner.engine.rules.checks.nodes.licensing import guests_newer_than_license
 from planner.engine.schema import Processor

@@ -7,7 +7,7 @@ from planner.cli.capacity import capacity_lines
 from planner.engine.analysis.capacity.nodes_down import capacity_by_nodes_down
 from planner.engine.analysis.capacity.volume_space import volume_spaces
 from planner.engine.analysis.placement.tolerance import placement_tolerance
-from planner.engine.documents.chapters.capacity import side_by_side
+from planner.engine.documents.chapters.reasoning.capacity import side_by_side
 from planner.engine.documents.proposal.facts import Facts
 from planner.engine.rules import check
 from planner.engine.schema import CapacityPolicy

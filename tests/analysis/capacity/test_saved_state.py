@@ -7,7 +7,7 @@ from planner.engine.analysis.capacity.growth import runway
 from planner.engine.analysis.capacity.volume_space import unplaced_spaces, volume_spaces
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.placement.tolerance_json import capacity_json
-from planner.engine.documents.chapters.capacity import volume_table
+from planner.engine.documents.chapters.reasoning.capacity import volume_table
 from planner.engine.rules.checks.storage.space import volume_overfull
 from planner.engine.schema import CapacityPolicy
 from tests.support.builders import a_node, a_plan, a_vm, a_vm_disk, a_volume, storage

@@ -8,8 +8,8 @@ from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.placement.site_loss import site_losses
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.analysis.placement.tolerance_json import capacity_json
-from planner.engine.documents.chapters.capacity import undecided_fields
-from planner.engine.documents.chapters.site_capacity import site_answer, site_table
+from planner.engine.documents.chapters.reasoning.capacity import undecided_fields
+from planner.engine.documents.chapters.reasoning.site_capacity import site_answer, site_table
 from planner.engine.rules import check
 from planner.engine.rules.checks.capacity.reserve import no_growth_without_a_site, none_for_a_site
 from planner.engine.schema import CapacityPolicy, Processor, Site

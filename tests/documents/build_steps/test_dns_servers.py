@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.documents.build_steps.data_file import network_data
-from planner.engine.documents.chapters.nodes import _ip_settings
+from planner.engine.documents.chapters.configuration.nodes import _ip_settings
 from tests.documents.build_steps.plans import by_key, of_version, read
 
 SERVER = "192.0.2.53"

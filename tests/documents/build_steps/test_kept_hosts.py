@@ -11,7 +11,7 @@ from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.acceptance.rounds import acceptance_rounds
 from planner.engine.documents.build_progress import TaskIndex, all_tasks
 from planner.engine.documents.build_steps import steps
-from planner.engine.documents.chapters.repeated_hosts import repeated_steps
+from planner.engine.documents.chapters.work.repeated_hosts import repeated_steps
 from planner.engine.documents.content.blocks import StageOpening
 from planner.engine.documents.content.steps import plain_lines
 from tests.documents.build_steps.plans import listed

@@ -8,7 +8,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.diagrams.ethernet import ethernet_topology
 from planner.engine.documents.acceptance.rounds import acceptance_rounds
-from planner.engine.documents.chapters.migration_schedule import migration_schedule
+from planner.engine.documents.chapters.work.migration_schedule import migration_schedule
 from planner.engine.documents.content.blocks import Table
 from tests.documents.build_steps.test_kept_hosts import listed, site_named, text_of
 from tests.documents.conftest import INFO

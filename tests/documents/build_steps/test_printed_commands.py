@@ -16,7 +16,7 @@ from planner.engine.documents.build_steps.node_data import node_data
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.build_steps.script_files import script_text
 from planner.engine.documents.build_steps.troubleshooting import remedies
-from planner.engine.documents.chapters.operation import duties
+from planner.engine.documents.chapters.operations.operation import duties
 from planner.engine.documents.content.steps import instructions
 from tests.documents.build_steps.plans import (
     all_plans,

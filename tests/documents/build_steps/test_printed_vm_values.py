@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.engine.documents.build_steps.vm_data import data_for_test_vm, vm_groups
-from planner.engine.documents.chapters.vms import vms
+from planner.engine.documents.chapters.configuration.vms import vms
 from planner.engine.documents.content.blocks import Table
 from planner.engine.schema import RecoveryGroup, Vm, VmDisk, VmNic
 from tests.documents.build_steps.plans import by_key, read

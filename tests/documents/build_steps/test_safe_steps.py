@@ -7,7 +7,10 @@ import pytest
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.command_line import argument
 from planner.engine.documents.build_steps.storage_data import min_path_count
-from planner.engine.documents.chapters.iscsi_sessions import expected_paths, initiator_tables
+from planner.engine.documents.chapters.configuration.iscsi_sessions import (
+    expected_paths,
+    initiator_tables,
+)
 from planner.engine.schema import Vm, Volume
 from planner.engine.vm_moves.methods import METHODS, method_for
 from tests.documents.build_steps.plans import by_key, read

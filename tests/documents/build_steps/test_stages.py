@@ -20,12 +20,12 @@ from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.address_commands import address_variable
 from planner.engine.documents.build_steps.command_line import command
 from planner.engine.documents.build_steps.repetition import per_node
-from planner.engine.documents.chapters.acceptance import acceptance_tests
-from planner.engine.documents.chapters.build_steps import stages
-from planner.engine.documents.chapters.operation import duties, handover
-from planner.engine.documents.chapters.values import values
-from planner.engine.documents.chapters.vms import vms
-from planner.engine.documents.chapters.wiring import cabling
+from planner.engine.documents.chapters.configuration.values import values
+from planner.engine.documents.chapters.configuration.vms import vms
+from planner.engine.documents.chapters.configuration.wiring import cabling
+from planner.engine.documents.chapters.operations.operation import duties, handover
+from planner.engine.documents.chapters.work.acceptance import acceptance_tests
+from planner.engine.documents.chapters.work.build_steps import stages
 from planner.engine.documents.content.blocks import Section
 from planner.engine.documents.content.steps import Actions, Caution, Commands, StepBlock
 from planner.engine.documents.html import document_html

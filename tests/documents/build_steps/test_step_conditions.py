@@ -8,7 +8,7 @@ import pytest
 from planner.engine.analysis.network_atc import with_network_atc
 from planner.engine.documents.build_steps.command_line import wrap_command
 from planner.engine.documents.build_steps.data_file import hyper_v_data, smb_gbps
-from planner.engine.documents.chapters.build_steps import stages
+from planner.engine.documents.chapters.work.build_steps import stages
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.content.steps import StepBlock
 from planner.engine.schema import Vm, VmNic

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.documents.build_steps.step_list import step_data
-from planner.engine.documents.chapters.acceptance import acceptance_tests, untested_failures
-from planner.engine.documents.chapters.disaster_procedures import disasters, quorum_loss
-from planner.engine.documents.chapters.operation import revalidations, validation_duties
+from planner.engine.documents.chapters.operations.disaster_procedures import disasters, quorum_loss
+from planner.engine.documents.chapters.operations.operation import revalidations, validation_duties
+from planner.engine.documents.chapters.work.acceptance import acceptance_tests, untested_failures
 from planner.engine.rules import check
 from tests.build.kits import KITS
 from tests.documents.build_steps.plans import all_plans, by_key, of_version, read

@@ -11,7 +11,7 @@ from planner.engine.change_plan.schedule.durations import MINUTES
 from planner.engine.change_plan.schedule.timetable import date_range
 from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import date, storage_size
-from planner.engine.documents.chapters.host_states import failover_notice
+from planner.engine.documents.chapters.work.host_states import failover_notice
 from planner.engine.documents.proposal.build_days import build_days, missing_days
 from planner.engine.documents.proposal.change_days import phase_visits
 from planner.engine.documents.proposal.english.kept_hosts import task_notes

@@ -2,7 +2,7 @@ import pytest
 
 from planner.engine.analysis.placement import place_after_failure, place_all
 from planner.engine.analysis.placement.drain import drain_node
-from planner.engine.documents.chapters.node_drain import drain_answer
+from planner.engine.documents.chapters.reasoning.node_drain import drain_answer
 from planner.engine.rules import Unknown
 from planner.engine.rules.checks.vms.gpus import partition_not_supported
 from planner.engine.rules.checks.vms.guests import assigned_device

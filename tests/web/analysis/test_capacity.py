@@ -13,8 +13,8 @@ from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import default_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.stages.vms import vm_row
-from planner.engine.documents.chapters.capacity import side_by_side
-from planner.engine.documents.chapters.memory import memory
+from planner.engine.documents.chapters.reasoning.capacity import side_by_side
+from planner.engine.documents.chapters.reasoning.memory import memory
 from planner.engine.rules import check
 from planner.engine.rules.team_policy import TeamPolicy
 from planner.services.plans.saving import create_plan

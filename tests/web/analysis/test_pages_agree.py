@@ -11,8 +11,8 @@ from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import default_answers
 from planner.engine.designer.stages.vms import vm_row
-from planner.engine.documents.chapters.failures import worst_case
-from planner.engine.documents.chapters.node_drain import failure_during_drain
+from planner.engine.documents.chapters.reasoning.failures import worst_case
+from planner.engine.documents.chapters.reasoning.node_drain import failure_during_drain
 from planner.engine.schema import Quorum, Witness
 from planner.web.analysis.capacity import placement_context
 from planner.web.analysis.failure_summary import explanation

@@ -9,7 +9,7 @@ from planner.engine.core.paths import change_part, part_at, with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.acceptance.rounds import acceptance_rounds
 from planner.engine.documents.build_progress import acceptance_progress, all_tasks
-from planner.engine.documents.chapters.build_record import build_record
+from planner.engine.documents.chapters.work.build_record import build_record
 from planner.engine.documents.content.document_info import Attempt, DocumentInfo
 from planner.engine.schema import Witness
 from planner.engine.validation.report import ReportedNode, ReportedOutcome

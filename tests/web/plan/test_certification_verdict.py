@@ -7,8 +7,8 @@ from lxml import html
 
 from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.cover import cover
-from planner.engine.documents.chapters.summary_verdict import verdict_box
+from planner.engine.documents.chapters.design.cover import cover
+from planner.engine.documents.chapters.design.summary_verdict import verdict_box
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.services.plans.saving import create_plan

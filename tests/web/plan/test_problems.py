@@ -10,7 +10,7 @@ from planner.engine import schema
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.question_sentences import QUESTIONS
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.verdict_reason import supported_sentence
+from planner.engine.documents.chapters.design.verdict_reason import supported_sentence
 from planner.engine.rules import check
 from planner.engine.rules.problems import problems
 from planner.services.plans.saving import create_plan

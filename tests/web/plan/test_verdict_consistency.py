@@ -13,7 +13,7 @@ from django.urls import reverse
 from planner.cli import main
 from planner.engine import plan_json
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.cover import cover
+from planner.engine.documents.chapters.design.cover import cover
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.rules import check
 from planner.engine.schema import Certification, OldHost

@@ -22,7 +22,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.documents.acceptance.conditions import has_csvs, has_pool, runs_at_least
 from planner.engine.documents.build_steps.name_lists import awaits_nodes
 from planner.engine.documents.build_steps.plan_terms import hyper_v_switch_name
-from planner.engine.documents.chapters.resilience import in_words
+from planner.engine.documents.chapters.design.resilience import in_words
 
 CABLES = ("nic", "hba")
 # The words for each kind of loss, as in "a path to the array".

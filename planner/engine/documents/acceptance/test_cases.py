@@ -35,7 +35,7 @@ from planner.engine.documents.acceptance.failure_actions import (
 from planner.engine.documents.acceptance.model import AcceptanceTest
 from planner.engine.documents.acceptance.node_cables import NodeLink, node_link
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
-from planner.engine.documents.chapters.resilience import capitalize
+from planner.engine.documents.chapters.design.resilience import capitalize
 from planner.engine.documents.shared_hardware import serves_running_cluster
 from planner.engine.rules.checks.network.network import spare_nics
 

@@ -42,7 +42,7 @@ from planner.engine.documents.build_steps.plan_terms import (
     uses_s2d,
 )
 from planner.engine.documents.build_steps.rdma_steps import has_switched_roce
-from planner.engine.documents.chapters.resilience import in_words
+from planner.engine.documents.chapters.design.resilience import in_words
 from planner.engine.documents.content.steps import Caution, Instruction
 from planner.engine.documents.installers import TEAMS, array_setup, client_devices
 from planner.engine.documents.shared_hardware import (

@@ -11,14 +11,14 @@ from planner.engine.documents.change_chapters.approval_page import approval_page
 from planner.engine.documents.change_chapters.new_cluster import replacement_sheets
 from planner.engine.documents.change_chapters.tasks import task_sections
 from planner.engine.documents.change_chapters.team_sheets import team_sheets
-from planner.engine.documents.chapters.as_built import as_built
-from planner.engine.documents.chapters.build_record import build_record
-from planner.engine.documents.chapters.confirmation_tables import confirmations
-from planner.engine.documents.chapters.cover import document_control
-from planner.engine.documents.chapters.disaster_procedures import disaster_recovery
-from planner.engine.documents.chapters.operation import procedure_blocks
-from planner.engine.documents.chapters.question_table import with_placeholder_warning
-from planner.engine.documents.chapters.settings import notes
+from planner.engine.documents.chapters.configuration.settings import notes
+from planner.engine.documents.chapters.design.cover import document_control
+from planner.engine.documents.chapters.design.question_table import with_placeholder_warning
+from planner.engine.documents.chapters.operations.disaster_procedures import disaster_recovery
+from planner.engine.documents.chapters.operations.operation import procedure_blocks
+from planner.engine.documents.chapters.work.as_built import as_built
+from planner.engine.documents.chapters.work.build_record import build_record
+from planner.engine.documents.chapters.work.confirmation_tables import confirmations
 from planner.engine.documents.content.blocks import SHORT_ROWS, Section, Table, Text
 from planner.engine.documents.content.document_info import DocumentInfo, release_stamp
 from planner.engine.documents.open_questions import open_questions

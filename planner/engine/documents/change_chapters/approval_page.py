@@ -10,17 +10,17 @@ from planner.engine.change_plan.schedule.waits import wait_statements
 from planner.engine.change_plan.upgrade_summary import method_statement
 from planner.engine.core.plan import Plan
 from planner.engine.documents.change_chapters.phrases import describe_change
-from planner.engine.documents.chapters.configuration import rows_table
-from planner.engine.documents.chapters.confirmation_tables import CHECKS, confirmations
-from planner.engine.documents.chapters.cover import NOT_CHOSEN
-from planner.engine.documents.chapters.own_decisions import (
+from planner.engine.documents.chapters.configuration.shared_tables import rows_table
+from planner.engine.documents.chapters.design.cover import NOT_CHOSEN
+from planner.engine.documents.chapters.design.own_decisions import (
     grouped_by_period,
     omitted_tests,
     window_statements,
 )
-from planner.engine.documents.chapters.question_table import approver_questions
-from planner.engine.documents.chapters.summary_tables import what_remains
-from planner.engine.documents.chapters.task_table import deadline_notices, task_table
+from planner.engine.documents.chapters.design.question_table import approver_questions
+from planner.engine.documents.chapters.design.summary_tables import what_remains
+from planner.engine.documents.chapters.work.confirmation_tables import CHECKS, confirmations
+from planner.engine.documents.chapters.work.task_table import deadline_notices, task_table
 from planner.engine.documents.confirmed_values import confirmed_cluster_name
 from planner.engine.documents.content.blocks import (
     BLANK,

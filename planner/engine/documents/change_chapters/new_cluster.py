@@ -9,12 +9,12 @@ from planner.engine.change_plan.work import ExtendVolumes
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import gib
 from planner.engine.documents.build_steps.beside_cluster import built_plan, printed_plan
-from planner.engine.documents.chapters.bill_of_materials import material_table
-from planner.engine.documents.chapters.build_steps import stages
-from planner.engine.documents.chapters.configuration import rows_table
-from planner.engine.documents.chapters.prerequisites import team_sheets
-from planner.engine.documents.chapters.values import values
-from planner.engine.documents.chapters.wiring import cabling
+from planner.engine.documents.chapters.configuration.shared_tables import rows_table
+from planner.engine.documents.chapters.configuration.values import values
+from planner.engine.documents.chapters.configuration.wiring import cabling
+from planner.engine.documents.chapters.design.bill_of_materials import material_table
+from planner.engine.documents.chapters.work.build_steps import stages
+from planner.engine.documents.chapters.work.prerequisites import team_sheets
 from planner.engine.documents.content.blocks import Section, Table, Text
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.deal import deal

@@ -12,7 +12,7 @@ from planner.engine.change_plan.work import (
 )
 from planner.engine.core.text.formatting import and_list, gib
 from planner.engine.core.text.labels import version_name
-from planner.engine.documents.chapters.resilience import capitalize, in_words
+from planner.engine.documents.chapters.design.resilience import capitalize, in_words
 
 MAX_SUBJECTS = 3  # as many as fit on the subtitle's line
 NEW_DEVICES: dict[Kind, tuple[str, str]] = {

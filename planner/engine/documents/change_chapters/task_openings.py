@@ -18,8 +18,8 @@ from planner.engine.documents.change_chapters.folding.turns import (
     wordings,
 )
 from planner.engine.documents.change_chapters.phrases import task_needs
-from planner.engine.documents.chapters.own_decisions import arrangements
-from planner.engine.documents.chapters.resilience import in_words
+from planner.engine.documents.chapters.design.own_decisions import arrangements
+from planner.engine.documents.chapters.design.resilience import in_words
 from planner.engine.documents.content.blocks import (
     Block,
     Callout,

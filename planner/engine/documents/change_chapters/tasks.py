@@ -19,9 +19,9 @@ from planner.engine.documents.change_chapters.new_cluster import build_sections
 from planner.engine.documents.change_chapters.step_blocks import StepWriter
 from planner.engine.documents.change_chapters.task_openings import heading, opening
 from planner.engine.documents.change_steps import INTRODUCTION
-from planner.engine.documents.chapters.milestones import milestone_text
-from planner.engine.documents.chapters.operation import sign_off
-from planner.engine.documents.chapters.resilience import capitalize
+from planner.engine.documents.chapters.design.resilience import capitalize
+from planner.engine.documents.chapters.operations.operation import sign_off
+from planner.engine.documents.chapters.work.milestones import milestone_text
 from planner.engine.documents.content.blocks import Block, Bullets, Callout, Section, Strong, Text
 from planner.engine.documents.content.boxes import progress_boxes
 from planner.engine.documents.content.document_info import DocumentInfo

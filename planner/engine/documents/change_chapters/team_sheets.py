@@ -22,8 +22,8 @@ from planner.engine.documents.build_steps.hosts import setup_sees_luns
 from planner.engine.documents.change_chapters import team_values as values
 from planner.engine.documents.change_chapters.team_values import Cables, Subject, Value, Values
 from planner.engine.documents.change_steps.volumes import NEVER_SHRINK
-from planner.engine.documents.chapters.bill_of_materials import material_table
-from planner.engine.documents.chapters.values import device_table
+from planner.engine.documents.chapters.configuration.values import device_table
+from planner.engine.documents.chapters.design.bill_of_materials import material_table
 from planner.engine.documents.confirmed_values import confirmed_values
 from planner.engine.documents.content.blocks import (
     Block,

@@ -24,7 +24,7 @@ from planner.engine.core.text.formatting import NARROW, WRITE_IN, and_list, gbps
 from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.documents.build_steps.plan_terms import BLOCK, jumbo_mtu
 from planner.engine.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
-from planner.engine.documents.chapters.configuration import switch_port_text
+from planner.engine.documents.chapters.configuration.shared_tables import switch_port_text
 from planner.engine.documents.confirmed_values import confirmed_cluster_name
 from planner.engine.documents.content.blocks import BLANK
 from planner.engine.schema import Network, Node, Switch, Volume

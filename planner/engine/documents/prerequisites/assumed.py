@@ -11,7 +11,7 @@ from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.text.formatting import and_list
 from planner.engine.core.text.labels import version_name
 from planner.engine.documents.acceptance.conditions import uncabled_file_servers
-from planner.engine.documents.chapters.resilience import in_words
+from planner.engine.documents.chapters.design.resilience import in_words
 from planner.engine.documents.prerequisites.model import Owner
 
 Statement = tuple[str, Owner]

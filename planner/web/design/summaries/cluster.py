@@ -14,7 +14,7 @@ from planner.engine.analysis.quorum.votes import VoteTable, vote_table
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import choice
-from planner.engine.documents.chapters.quorum import (
+from planner.engine.documents.chapters.reasoning.quorum import (
     quorum_outcomes,
     vote_failures,
     vote_tables,

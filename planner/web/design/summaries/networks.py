@@ -6,7 +6,7 @@ from planner.engine.core.hardware.host_ports import ports
 from planner.engine.core.hardware.similar_nodes import group_similar_nodes
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
-from planner.engine.documents.chapters.configuration import names_text
+from planner.engine.documents.chapters.configuration.shared_tables import names_text
 from planner.web.design.summaries.parts import (
     NOT_KNOWN,
     Figure,

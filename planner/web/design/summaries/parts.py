@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
-from planner.engine.documents.chapters.configuration import Setting
+from planner.engine.documents.chapters.configuration.shared_tables import Setting
 from planner.engine.documents.content.blocks import Table
 
 NOT_SET = "Not set"

@@ -23,10 +23,14 @@ from planner.engine.core.text.formatting import (
     tb,
     windows_size,
 )
-from planner.engine.documents.chapters import iscsi_sessions
-from planner.engine.documents.chapters.configuration import Setting, node_settings, tidy
-from planner.engine.documents.chapters.storage import POOL, array_name
-from planner.engine.documents.chapters.storage_sizing import pool_table
+from planner.engine.documents.chapters.configuration import iscsi_sessions
+from planner.engine.documents.chapters.configuration.shared_tables import (
+    Setting,
+    node_settings,
+    tidy,
+)
+from planner.engine.documents.chapters.configuration.storage import POOL, array_name
+from planner.engine.documents.chapters.design.storage_sizing import pool_table
 from planner.engine.schema import Drive, Node, Volume
 from planner.web.design.summaries.parts import (
     NOT_KNOWN,

@@ -14,7 +14,10 @@ from planner.engine.change_plan.schedule.waits import planned_trials, wait_state
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import gib, hours
-from planner.engine.documents.chapters.own_decisions import describe_omission, window_statements
+from planner.engine.documents.chapters.design.own_decisions import (
+    describe_omission,
+    window_statements,
+)
 from planner.engine.documents.proposal.dated_work import deadlines_of
 from planner.engine.documents.proposal.english.change_downtime import client_downtime
 from planner.engine.documents.proposal.english.change_effects import CHANGES

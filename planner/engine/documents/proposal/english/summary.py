@@ -8,7 +8,7 @@ from planner.engine.core.text.formatting import and_list, date
 from planner.engine.core.text.labels import system_name, version_name
 from planner.engine.core.workload.backup import sells_backup
 from planner.engine.core.workload.vm_origins import has_only_physical, rows_of
-from planner.engine.documents.chapters.approval import erased_servers
+from planner.engine.documents.chapters.design.approval import erased_servers
 from planner.engine.documents.content.blocks import (
     Block,
     Callout,

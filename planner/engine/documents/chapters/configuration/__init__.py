@@ -1,0 +1,1 @@
+"""The chapters that list the values of nodes, networks, storage and VMs."""

@@ -1,0 +1,1 @@
+"""The build plan's opening chapters, which a client reads and approves."""

@@ -1,0 +1,1 @@
+"""The chapters on operating and recovering the finished cluster."""

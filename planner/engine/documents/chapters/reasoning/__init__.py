@@ -1,0 +1,1 @@
+"""The annex and its tables, which show the analyses behind the design."""

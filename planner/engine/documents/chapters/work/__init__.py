@@ -1,0 +1,1 @@
+"""The chapters on the work itself: preparation, tasks, steps and tests."""
