@@ -14,8 +14,8 @@ from planner.engine.documents.build_steps.plan_terms import (
     uses_mpio,
     uses_s2d,
 )
-from planner.engine.documents.build_steps.storage_data import shared_volumes
-from planner.engine.documents.build_steps.vm_data import PRIORITIES, has_tpm, vm_names
+from planner.engine.documents.build_steps.storage.storage_data import shared_volumes
+from planner.engine.documents.build_steps.workload.vm_data import PRIORITIES, has_tpm, vm_names
 from tests.build.drivers import TECHNOLOGIES
 from tests.build.simulated_cluster import ONLY_TARGET
 

@@ -2,11 +2,11 @@
 
 from dataclasses import replace
 
-from planner.engine.documents.build_steps.beside_cluster import built_plan
-from planner.engine.documents.build_steps.hyper_v_migration import FIRST_STEP
+from planner.engine.documents.build_steps.migration.beside_cluster import built_plan
+from planner.engine.documents.build_steps.migration.hyper_v_migration import FIRST_STEP
 from planner.engine.documents.build_steps.plan_terms import BLOCK
 from planner.engine.documents.build_steps.psd1 import Shown, write
-from planner.engine.documents.build_steps.vm_data import TEST_VM
+from planner.engine.documents.build_steps.workload.vm_data import TEST_VM
 from planner.engine.documents.content.steps import Commands, prose
 from tests.build.engineer_on_site import EngineerOnSite
 from tests.build.hardware import server

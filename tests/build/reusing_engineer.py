@@ -5,9 +5,9 @@ import re
 from planner.engine.change_plan import change_plan
 from planner.engine.core.grouping import by_key
 from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.documents.build_steps.migration.waves.route import SOURCE_HOSTS
 from planner.engine.documents.build_steps.psd1 import write
-from planner.engine.documents.build_steps.vm_data import TEST_VM
-from planner.engine.documents.build_steps.waves.route import SOURCE_HOSTS
+from planner.engine.documents.build_steps.workload.vm_data import TEST_VM
 from planner.engine.documents.chapters.work.repeated_hosts import repeated_steps
 from tests.build.engineer_on_site import CommandError
 from tests.build.hardware import server

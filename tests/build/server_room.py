@@ -5,7 +5,7 @@ simulator to find out.
 """
 
 from planner.engine.analysis.connections.cabled_ports import cabled_ports
-from planner.engine.documents.build_steps.switch_ports import cable_networks
+from planner.engine.documents.build_steps.networks.switch_ports import cable_networks
 from planner.engine.schema import Switch
 from tests.build.simulated_cluster import ONLY_TARGET
 

@@ -12,8 +12,8 @@ from planner.engine.documents.build_steps.model import EVERY_NODE
 from planner.engine.documents.build_steps.plan_terms import BLOCK, interface_alias, is_2008r2
 from planner.engine.documents.build_steps.script_files import BUILD_NODE
 from planner.engine.documents.build_steps.script_folder import script_folder
-from planner.engine.documents.build_steps.storage_data import min_path_count
-from planner.engine.documents.build_steps.vm_data import TEST_VM, vm_names
+from planner.engine.documents.build_steps.storage.storage_data import min_path_count
+from planner.engine.documents.build_steps.workload.vm_data import TEST_VM, vm_names
 from planner.engine.documents.cluster_report_script import NAME as SCRIPT
 from planner.engine.documents.host_turns import first_node_names
 from planner.engine.documents.wave_folder import wave_folder

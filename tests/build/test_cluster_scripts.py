@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.engine.documents.build_steps.vm_data import vm_names
+from planner.engine.documents.build_steps.workload.vm_data import vm_names
 from tests.build.kits import KITS, small
 from tests.documents.build_steps.plans import of_version
 

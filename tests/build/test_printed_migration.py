@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.documents.build_steps.command_line import wrapped
-from planner.engine.documents.build_steps.hyper_v_migration import FIRST_STEP
+from planner.engine.documents.build_steps.migration.hyper_v_migration import FIRST_STEP
+from planner.engine.documents.build_steps.migration.waves.route import EXISTING_HOSTS
 from planner.engine.documents.build_steps.psd1 import Shown, write
-from planner.engine.documents.build_steps.waves.route import EXISTING_HOSTS
 from planner.engine.documents.content.steps import Commands
 from tests.build.engineer_on_site import CommandError, as_new, filled_in
 from tests.build.hardware import server

@@ -8,7 +8,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_steps.command_line import wrapped
 from planner.engine.documents.build_steps.psd1 import write
-from planner.engine.documents.build_steps.vm_commands import configure_commands
+from planner.engine.documents.build_steps.workload.vm_commands import configure_commands
 from planner.engine.documents.content.steps import Commands
 from tests.build.engineer_on_site import filled_in
 from tests.build.reusing_engineer import ReusingEngineer

@@ -8,7 +8,7 @@ import pytest
 from planner.engine.core.plan import VERSIONS
 from planner.engine.documents.build_steps.data_file import data_file
 from planner.engine.documents.build_steps.script_files import COMMON
-from planner.engine.documents.build_steps.vm_data import TEST_VM
+from planner.engine.documents.build_steps.workload.vm_data import TEST_VM
 from planner.engine.schema import RecoveryGroup
 from tests.build.kits import KITS, small
 from tests.build.planned import planned

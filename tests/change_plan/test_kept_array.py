@@ -4,7 +4,7 @@ import clusterwright
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.shared_space import short_for_copies
 from planner.engine.core.text.formatting import gib
-from planner.engine.documents.build_steps.beside_cluster import built_plan
+from planner.engine.documents.build_steps.migration.beside_cluster import built_plan
 from planner.engine.documents.change_steps import task_steps
 from tests.change_plan.replacements import replacement
 from tests.support.running import running_cluster

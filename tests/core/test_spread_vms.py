@@ -12,7 +12,7 @@ from planner.engine.core.editing.renaming import remove_references, rename_refer
 from planner.engine.core.references import references_to
 from planner.engine.core.workload.vms import split_by_volume, volumes_of
 from planner.engine.documents import vm_sheets
-from planner.engine.documents.build_steps.vm_data import vm_data
+from planner.engine.documents.build_steps.workload.vm_data import vm_data
 from planner.engine.importers.cluster_report import read_cluster_report
 from planner.engine.importers.vms.inventory import Inventory, SourceDisk, SourceVm
 from planner.engine.importers.vms.merge import merge_inventory

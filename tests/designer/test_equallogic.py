@@ -8,7 +8,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.build_steps.node_data import node_data
+from planner.engine.documents.build_steps.nodes.node_data import node_data
 from planner.engine.recommendation import recommend
 from tests.analysis.failures.designs import fail
 from tests.recommendation.designs import faults

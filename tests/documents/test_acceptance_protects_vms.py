@@ -7,7 +7,7 @@ import pytest
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.acceptance.test_cases import choose_failover_tests
-from planner.engine.documents.build_steps.hosts import QUORUM_BUG
+from planner.engine.documents.build_steps.nodes.hosts import QUORUM_BUG
 from planner.engine.documents.chapters.work.acceptance import acceptance_tests
 from planner.engine.rules import check
 from planner.engine.schema import VmNic

@@ -9,7 +9,7 @@ from lxml import html
 
 import clusterwright
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.build_steps.preparation import rack_and_cables
+from planner.engine.documents.build_steps.nodes.preparation import rack_and_cables
 from planner.engine.documents.chapters.configuration.storage import lun_table
 from planner.engine.documents.chapters.work.acceptance import acceptance_tests
 from planner.engine.documents.content.blocks import Figure, Table

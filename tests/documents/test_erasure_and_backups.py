@@ -2,9 +2,9 @@
 
 import pytest
 
-from planner.engine.documents.build_steps.erasure import REACHES_LUNS
-from planner.engine.documents.build_steps.hyper_v_migration import RETIRE_HOSTS
-from planner.engine.documents.build_steps.waves import records
+from planner.engine.documents.build_steps.migration.hyper_v_migration import RETIRE_HOSTS
+from planner.engine.documents.build_steps.migration.waves import records
+from planner.engine.documents.build_steps.nodes.erasure import REACHES_LUNS
 from tests.support.builders import example
 from tests.support.printed_jobs import (
     FC,

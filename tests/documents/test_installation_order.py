@@ -4,7 +4,7 @@ import re
 from dataclasses import replace
 
 from planner.engine.documents import build_steps
-from planner.engine.documents.build_steps.preparation import rack_and_cables
+from planner.engine.documents.build_steps.nodes.preparation import rack_and_cables
 from planner.engine.documents.prerequisites import prerequisites
 from planner.engine.documents.prerequisites.storage import storage
 from planner.engine.offers.bill_of_materials import bill_of_materials

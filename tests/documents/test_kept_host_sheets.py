@@ -12,9 +12,9 @@ from planner.engine.change_plan.kept_hosts.periods import joined_periods
 from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.paths import with_value
 from planner.engine.documents.build_steps import steps
-from planner.engine.documents.build_steps.conversion.procedure import ROLL_BACK
-from planner.engine.documents.build_steps.kept_hosts.esxi import empty_esxi_host
-from planner.engine.documents.build_steps.move import retire_hosts
+from planner.engine.documents.build_steps.migration.conversion.procedure import ROLL_BACK
+from planner.engine.documents.build_steps.migration.kept_hosts.esxi import empty_esxi_host
+from planner.engine.documents.build_steps.migration.move import retire_hosts
 from planner.engine.documents.build_steps.step_list import step_data
 from planner.engine.documents.chapters.design.approval import erasure_warning
 from planner.engine.documents.chapters.design.cover import cover

@@ -13,7 +13,7 @@ from planner.engine.change_plan.schedule.deadlines import missed_deadlines
 from planner.engine.core.dates.working_days import DAY
 from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import date, hours
-from planner.engine.documents.build_steps.conversion.tools import transfer
+from planner.engine.documents.build_steps.migration.conversion.tools import transfer
 from planner.engine.documents.chapters.configuration.vms import vms as vm_chapter
 from planner.engine.schema import MaintenanceWindow, OldHost, VmDisk
 from planner.engine.vmware.task_calendar import task_calendar

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from planner.engine.as_built import compare_with_cluster
 from planner.engine.diagrams.ethernet import ethernet_diagram
-from planner.engine.documents.build_steps.preparation import rack_and_cables
+from planner.engine.documents.build_steps.nodes.preparation import rack_and_cables
 from planner.engine.documents.chapters.configuration.wiring import wiring
 from planner.engine.documents.content.blocks import Table
 from planner.engine.documents.netbox.mapping import netbox_objects

@@ -10,7 +10,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.documents.acceptance.test_cases import choose_failover_tests
-from planner.engine.documents.build_steps.beside_cluster import built_plan
+from planner.engine.documents.build_steps.migration.beside_cluster import built_plan
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.documents.content.steps import StepBlock
 from planner.engine.documents.printing import build_plan_document

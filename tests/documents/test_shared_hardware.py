@@ -6,7 +6,7 @@ import pytest
 
 import clusterwright
 from planner.engine.documents.acceptance.test_cases import choose_failover_tests
-from planner.engine.documents.build_steps.preparation import paper_check, rack_and_cables
+from planner.engine.documents.build_steps.nodes.preparation import paper_check, rack_and_cables
 from planner.engine.documents.prerequisites.network import network
 from planner.engine.documents.prerequisites.storage import storage
 from planner.engine.documents.shared_hardware import new_ports

@@ -7,7 +7,7 @@ import pytest
 
 from planner.engine.analysis.preferred_site import preferred_site
 from planner.engine.documents.acceptance.numbered import numbered_tests
-from planner.engine.documents.build_steps.cluster import create
+from planner.engine.documents.build_steps.nodes.cluster import create
 from planner.engine.documents.chapters.work.acceptance import untested_failures
 from planner.engine.documents.content.blocks import Figure
 from planner.engine.documents.proposal.english.failure_table import resilience

@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.analysis.connections.storage_paths import paths
 from planner.engine.documents.build_steps import steps
-from planner.engine.documents.build_steps.storage_data import is_presented
+from planner.engine.documents.build_steps.storage.storage_data import is_presented
 from planner.engine.documents.chapters.operations.procedures import procedures
 from planner.engine.documents.prerequisites.storage import storage as storage_prerequisites
 from tests.support.builders import example, storage

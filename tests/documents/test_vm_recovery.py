@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.analysis.failures import Component, simulate_failure
-from planner.engine.documents.build_steps.recovery import other_site
+from planner.engine.documents.build_steps.workload.recovery import other_site
 from planner.engine.documents.chapters.design.resilience import node_failure_sentence
 from planner.engine.documents.chapters.operations.recovery import recovery_table
 from planner.engine.documents.chapters.reasoning.failure_summary import failure_table

@@ -8,7 +8,7 @@ from itertools import cycle
 from planner.engine.as_built import compare_with_cluster
 from planner.engine.core.plan import at_least
 from planner.engine.core.workload.vms import split_by_volume
-from planner.engine.documents.build_steps.vm_data import PRIORITIES, vm_names
+from planner.engine.documents.build_steps.workload.vm_data import PRIORITIES, vm_names
 from planner.engine.importers.cluster_report import read_cluster_report
 from planner.engine.schema.fields import normalize_wwn
 

@@ -13,7 +13,7 @@ from planner.engine.change_plan.new_cluster.waves import migration_waves
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_steps import numbered
-from planner.engine.documents.build_steps.vm_data import vm_groups
+from planner.engine.documents.build_steps.workload.vm_data import vm_groups
 from planner.engine.documents.proposal.english.words import money
 from planner.engine.documents.proposal.failures import maintenance_outcomes
 from planner.engine.documents.proposal.preparation import prepare

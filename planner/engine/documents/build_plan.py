@@ -6,7 +6,10 @@ from dataclasses import replace
 
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, date
-from planner.engine.documents.build_steps.beside_cluster import printed_plan, replaces_cluster
+from planner.engine.documents.build_steps.migration.beside_cluster import (
+    printed_plan,
+    replaces_cluster,
+)
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
 from planner.engine.documents.change_chapters import change_sections
 from planner.engine.documents.change_chapters.approval_page import change_subtitle, change_title

@@ -27,9 +27,12 @@ from planner.engine.documents.build_steps.added_steps import (
     ONE_ENDING,
     RESULT_FOR_EACH_ROUND,
 )
-from planner.engine.documents.build_steps.beside_cluster import built_plan, replaces_cluster
+from planner.engine.documents.build_steps.migration.beside_cluster import (
+    built_plan,
+    replaces_cluster,
+)
 from planner.engine.documents.build_steps.own_steps import logged_title
-from planner.engine.documents.build_steps.replica_steps import PREPARE_STEP
+from planner.engine.documents.build_steps.workload.replica_steps import PREPARE_STEP
 from planner.engine.documents.change_steps.storage_migration import BATCH_STEP, MOVE_STEP
 from planner.engine.documents.content.document_info import Attempt
 from planner.engine.documents.work import work_stages

@@ -27,8 +27,8 @@ from planner.engine.core.paths import part_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import UNDECIDED
 from planner.engine.core.text.labels import choices
-from planner.engine.documents.build_steps.beside_cluster import printed_plan
-from planner.engine.documents.build_steps.switch_ports import (
+from planner.engine.documents.build_steps.migration.beside_cluster import printed_plan
+from planner.engine.documents.build_steps.networks.switch_ports import (
     carried_networks,
     vlan_and_name,
 )

@@ -16,11 +16,11 @@ from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.acceptance.rounds import Round, acceptance_rounds, rounds_of
 from planner.engine.documents.build_progress import Task
 from planner.engine.documents.build_steps import BUILD_LETTER, BuildStage, Step, steps
-from planner.engine.documents.build_steps.beside_cluster import built_plan
 from planner.engine.documents.build_steps.handover import ACCEPTANCE, rolling_restart
+from planner.engine.documents.build_steps.migration.beside_cluster import built_plan
+from planner.engine.documents.build_steps.migration.wave_steps import METHOD, ROLLBACK
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.build_steps.step_references import positions_by_key
-from planner.engine.documents.build_steps.wave_steps import METHOD, ROLLBACK
 from planner.engine.documents.change_chapters.folding.procedures import (
     FoldedTasks,
     Procedure,

@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 from planner.engine.core.plan import Plan
-from planner.engine.documents.build_steps.beside_cluster import has_only_tasks
+from planner.engine.documents.build_steps.migration.beside_cluster import has_only_tasks
 
 
 class Part(NamedTuple):

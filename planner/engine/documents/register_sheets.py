@@ -18,12 +18,12 @@ from planner.engine.documents.acceptance.model import AcceptanceTest
 from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.acceptance.rounds import acceptance_rounds
 from planner.engine.documents.build_steps import steps
-from planner.engine.documents.build_steps.beside_cluster import (
+from planner.engine.documents.build_steps.migration.beside_cluster import (
     built_plan,
     has_only_tasks,
 )
 from planner.engine.documents.build_steps.model import Step
-from planner.engine.documents.build_steps.storage_data import is_presented
+from planner.engine.documents.build_steps.storage.storage_data import is_presented
 from planner.engine.documents.cable_sheet import cables
 from planner.engine.documents.content.sold import Sold
 from planner.engine.documents.content.steps import plain_lines

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from planner.engine.core.caching import latest_per_plan, once_per_plan
 from planner.engine.core.plan import Plan
-from planner.engine.documents.build_steps.beside_cluster import built_plan, has_only_tasks
+from planner.engine.documents.build_steps.migration.beside_cluster import built_plan, has_only_tasks
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
 from planner.engine.documents.change_chapters.new_cluster import NEW_CABLES, replacement_sheets
 from planner.engine.documents.change_chapters.team_sheets import team_sheets as change_sheets

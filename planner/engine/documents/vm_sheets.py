@@ -6,7 +6,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.labels import choices
 from planner.engine.core.workload.vms import split_by_volume, volumes_of
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
-from planner.engine.documents.build_steps.vm_data import vm_names
+from planner.engine.documents.build_steps.workload.vm_data import vm_names
 from planner.engine.importers.build_workbook.layout import Cell, SheetLayout
 from planner.engine.schema import Vm
 

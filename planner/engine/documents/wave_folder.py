@@ -4,18 +4,18 @@ from collections.abc import Iterator
 
 from planner.engine.change_plan import change_plan
 from planner.engine.core.plan import Plan
-from planner.engine.documents.build_steps.kept_hosts.states import (
+from planner.engine.documents.build_steps.migration.kept_hosts.states import (
     first_cluster,
     remaining_hosts,
     with_hosts,
 )
+from planner.engine.documents.build_steps.migration.waves import attached_disks
+from planner.engine.documents.build_steps.migration.waves.route import Route
+from planner.engine.documents.build_steps.migration.waves.scripts import ScriptCall, script_text
+from planner.engine.documents.build_steps.migration.waves.standalone import route_from_hosts
 from planner.engine.documents.build_steps.model import Step
 from planner.engine.documents.build_steps.script_files import as_file
 from planner.engine.documents.build_steps.script_folder import UNTESTED
-from planner.engine.documents.build_steps.waves import attached_disks
-from planner.engine.documents.build_steps.waves.route import Route
-from planner.engine.documents.build_steps.waves.scripts import ScriptCall, script_text
-from planner.engine.documents.build_steps.waves.standalone import route_from_hosts
 from planner.engine.documents.change_steps import way_back_steps
 from planner.engine.documents.change_steps.new_cluster import wave_route
 from planner.engine.documents.change_steps.procedures import transition

@@ -7,7 +7,10 @@ from planner.engine.core.caching import latest_per_plan, once_per_plan
 from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan
 from planner.engine.documents.build_steps import BuildStage, steps
-from planner.engine.documents.build_steps.migration_tasks import task_facts, with_offer_facts
+from planner.engine.documents.build_steps.migration.migration_tasks import (
+    task_facts,
+    with_offer_facts,
+)
 from planner.engine.documents.change_steps import task_steps
 
 

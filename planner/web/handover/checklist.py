@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from django.urls import reverse
 
-from planner.engine.documents.build_steps.beside_cluster import has_only_tasks
+from planner.engine.documents.build_steps.migration.beside_cluster import has_only_tasks
 from planner.models import Action, Plan as PlanRow, Release, User
 from planner.web.build.published_steps import published_release
 from planner.web.frame import Link

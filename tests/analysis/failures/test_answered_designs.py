@@ -3,7 +3,7 @@
 import pytest
 
 from planner.engine.analysis.failures import components_of, simulate_failure
-from planner.engine.documents.build_steps.switch_ports import port_networks
+from planner.engine.documents.build_steps.networks.switch_ports import port_networks
 from planner.engine.rules import Level, check
 from tests.analysis.failures.designs import fail, single_failures
 from tests.designs.answered import ANSWERED, answered

@@ -6,7 +6,7 @@ from planner.engine.analysis.connections.fibre_channel_zones import build_fabric
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.analysis.failures.vm_requirements import intact_cluster
 from planner.engine.core.hardware.standby import standby_ports
-from planner.engine.documents.build_steps.node_data import node_data
+from planner.engine.documents.build_steps.nodes.node_data import node_data
 from planner.engine.rules.checks.network.addresses import duplicate_address
 from planner.engine.rules.checks.network.subnets import iscsi_nics_in_one_subnet
 from planner.engine.rules.checks.storage.iscsi import portal_without_address

@@ -3,7 +3,7 @@
 import re
 from functools import cache
 
-from planner.engine.documents.build_steps.waves.scripts import ScriptCall
+from planner.engine.documents.build_steps.migration.waves.scripts import ScriptCall
 from planner.engine.documents.content.steps import Commands
 from tests.documents.build_steps.commands import (
     ELSEWHERE,

@@ -6,8 +6,8 @@ import pytest
 
 from planner.engine.analysis.network_atc import with_network_atc
 from planner.engine.documents.build_steps import steps
+from planner.engine.documents.build_steps.networks.switch_ports import port_networks
 from planner.engine.documents.build_steps.step_list import step_data
-from planner.engine.documents.build_steps.switch_ports import port_networks
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import by_key, of_version, read
 from tests.documents.corpus import for_every_plan, plan_named

@@ -7,7 +7,7 @@ import pytest
 import clusterwright
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part
-from planner.engine.documents.build_steps.move import migration_steps
+from planner.engine.documents.build_steps.migration.move import migration_steps
 from tests.documents.corpus import texts_of
 
 SCENARIOS = ["vmware_migration", "hyper_v_migration"]

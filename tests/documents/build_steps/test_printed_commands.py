@@ -12,7 +12,7 @@ from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.command_line import argument, command, netsh
 from planner.engine.documents.build_steps.data_file import data_file
-from planner.engine.documents.build_steps.node_data import node_data
+from planner.engine.documents.build_steps.nodes.node_data import node_data
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.build_steps.script_files import script_text
 from planner.engine.documents.build_steps.troubleshooting import remedies

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.core.paths import with_value
-from planner.engine.documents.build_steps.iscsi_sessions import iscsi_steps
-from planner.engine.documents.build_steps.rdma_steps import rdma_steps
+from planner.engine.documents.build_steps.networks.rdma_steps import rdma_steps
+from planner.engine.documents.build_steps.storage.iscsi_sessions import iscsi_steps
 from tests.designs import DESIGNS
 from tests.documents.corpus import plan_named
 

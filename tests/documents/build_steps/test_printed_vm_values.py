@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from planner.engine.documents.build_steps.vm_data import data_for_test_vm, vm_groups
+from planner.engine.documents.build_steps.workload.vm_data import data_for_test_vm, vm_groups
 from planner.engine.documents.chapters.configuration.vms import vms
 from planner.engine.documents.content.blocks import Table
 from planner.engine.schema import RecoveryGroup, Vm, VmDisk, VmNic

@@ -2,8 +2,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.documents.build_steps.recovery import other_site
-from planner.engine.documents.build_steps.replica_steps import replica_data
+from planner.engine.documents.build_steps.workload.recovery import other_site
+from planner.engine.documents.build_steps.workload.replica_steps import replica_data
 from planner.engine.documents.chapters.operations.operation import duties
 from planner.engine.schema import RecoveryGroup
 from tests.documents.build_steps.plans import listed, read

@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.command_line import argument
-from planner.engine.documents.build_steps.storage_data import min_path_count
+from planner.engine.documents.build_steps.storage.storage_data import min_path_count
 from planner.engine.documents.chapters.configuration.iscsi_sessions import (
     expected_paths,
     initiator_tables,

@@ -17,8 +17,8 @@ from planner.engine.documents.acceptance.test_cases import choose_failover_tests
 from planner.engine.documents.acceptance.vms import MAINTENANCE
 from planner.engine.documents.build_plan import build_plan
 from planner.engine.documents.build_steps import steps
-from planner.engine.documents.build_steps.address_commands import address_variable
 from planner.engine.documents.build_steps.command_line import command
+from planner.engine.documents.build_steps.networks.address_commands import address_variable
 from planner.engine.documents.build_steps.repetition import per_node
 from planner.engine.documents.chapters.configuration.values import values
 from planner.engine.documents.chapters.configuration.vms import vms

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.documents.build_steps.script_files import script_text
-from planner.engine.documents.build_steps.storage_data import mpio_data
+from planner.engine.documents.build_steps.storage.storage_data import mpio_data
 from planner.engine.documents.chapters.operations.operation import duties
 from planner.engine.documents.vm_sheets import vms
 from planner.engine.schema import Vm

@@ -3,8 +3,8 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.documents.build_steps.vm_data import vm_data
-from planner.engine.documents.build_steps.vms import virtual_machines
+from planner.engine.documents.build_steps.workload.vm_data import vm_data
+from planner.engine.documents.build_steps.workload.vms import virtual_machines
 from tests.documents.build_steps.plans import printed
 from tests.documents.corpus import plan_named
 from tests.support.builders import a_node, a_plan, a_vm

@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.documents.build_steps.waves.scripts import ScriptCall
+from planner.engine.documents.build_steps.migration.waves.scripts import ScriptCall
 from planner.engine.documents.build_zip import pack
 from planner.engine.documents.change_steps import way_back_steps
 from planner.engine.documents.content.document_info import DocumentInfo

@@ -7,7 +7,7 @@ import pytest
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.core.paths import with_value
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.build_steps.move import review_vms
+from planner.engine.documents.build_steps.migration.move import review_vms
 from planner.engine.documents.chapters.design.summary_failures import worst_failures
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.content.steps import prose

@@ -7,7 +7,7 @@ import pytest
 from planner.engine.core.editing.plan_templates import for_other_clients
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_steps import steps
-from planner.engine.documents.build_steps.preparation import paper_check
+from planner.engine.documents.build_steps.nodes.preparation import paper_check
 from planner.engine.documents.proposal.english.side_costs import SUPPORT_FOR_OWNED
 from planner.engine.documents.proposal.english.standard_texts import TEXTS
 from planner.engine.documents.proposal.failure_lines import failure_lines

@@ -1,7 +1,7 @@
 import pytest
 
 from planner.engine.documents.acceptance.cluster import name_resolution
-from planner.engine.documents.build_steps.identity import join_domain
+from planner.engine.documents.build_steps.nodes.identity import join_domain
 from planner.engine.rules import RULES, check
 from planner.engine.schema import Directory, LiveMigration
 from tests.support.builders import a_network, a_node, a_plan

@@ -12,9 +12,9 @@ from planner.engine.documents.acceptance.conditions import (
     runs_at_least,
 )
 from planner.engine.documents.acceptance.model import Wording, functional_test
-from planner.engine.documents.build_steps.connections import storage_on
 from planner.engine.documents.build_steps.model import run
 from planner.engine.documents.build_steps.name_lists import every_node
+from planner.engine.documents.build_steps.networks.connections import storage_on
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade, jumbo_mtu
 
 JUMBO_MTU = 9000  # larger values include the Ethernet header, or exceed what Windows sends

@@ -4,11 +4,11 @@ from planner.engine.analysis.connections.file_servers import storage_networks
 from planner.engine.core.plan import Plan
 from planner.engine.documents.acceptance.conditions import has_cache_drives, has_pool, runs_at_least
 from planner.engine.documents.acceptance.model import Wording, functional_test
-from planner.engine.documents.build_steps.file_server_access import constrained_servers
 from planner.engine.documents.build_steps.plan_terms import (
     is_rolling_upgrade,
     networks_text,
 )
+from planner.engine.documents.build_steps.storage.file_server_access import constrained_servers
 
 
 @functional_test("pool-health", "Storage pool", "S2D-10", "STO-14")

@@ -19,7 +19,6 @@ from planner.engine.documents.acceptance.conditions import (
     with_nominal_vm_sizes,
 )
 from planner.engine.documents.acceptance.model import Wording, functional_test
-from planner.engine.documents.build_steps.backup_copies import copy_test, immutability_test
 from planner.engine.documents.build_steps.model import run
 from planner.engine.documents.build_steps.name_lists import awaits_nodes, every_node
 from planner.engine.documents.build_steps.plan_terms import (
@@ -27,6 +26,7 @@ from planner.engine.documents.build_steps.plan_terms import (
     cluster_manager,
     is_rolling_upgrade,
 )
+from planner.engine.documents.build_steps.workload.backup_copies import copy_test, immutability_test
 from planner.engine.rules.queries.backup import backs_up_inside_guests
 
 MAINTENANCE = "Updating or restarting a node"

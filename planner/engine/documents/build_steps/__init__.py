@@ -11,17 +11,17 @@ from planner.engine.core.dates.lifecycle import upgrade_obstacle
 from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import kept_node_names
-from planner.engine.documents.build_steps.migration_tasks import (
+from planner.engine.documents.build_steps.migration.migration_tasks import (
     with_offer_facts,
     with_own_tasks,
     with_tasks,
 )
 from planner.engine.documents.build_steps.model import BuildStage, Step, run
+from planner.engine.documents.build_steps.nodes.upgrade_stages import upgrade_stages
 from planner.engine.documents.build_steps.own_steps import with_own_steps
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.build_steps.stages import new_cluster
 from planner.engine.documents.build_steps.step_references import with_references
-from planner.engine.documents.build_steps.upgrade_stages import upgrade_stages
 from planner.engine.documents.content.steps import Commands, Instruction
 
 __all__ = ["BUILD_LETTER", "BuildStage", "Step", "steps"]
@@ -58,7 +58,9 @@ def unnumbered_stages(plan: Plan, dates: ProjectDates | None) -> Iterable[BuildS
         return ()
     if kept_node_names(plan):
         # These stages reuse the change steps and the acceptance tests, which import this package.
-        from planner.engine.documents.build_steps.kept_hosts.stages import kept_host_stages
+        from planner.engine.documents.build_steps.migration.kept_hosts.stages import (
+            kept_host_stages,
+        )
 
         change = dated_tasks(plan, dates)
         return with_own_tasks(list(kept_host_stages(plan, change)), change)

@@ -18,8 +18,8 @@ from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.workload.backup import without_backup_vm
 from planner.engine.documents.build_steps.guesses import derived
 from planner.engine.documents.build_steps.name_lists import awaits_nodes
-from planner.engine.documents.build_steps.network_atc import intent_data
-from planner.engine.documents.build_steps.node_data import node_data
+from planner.engine.documents.build_steps.networks.network_atc import intent_data
+from planner.engine.documents.build_steps.nodes.node_data import node_data
 from planner.engine.documents.build_steps.plan_terms import (
     BLOCK,
     disk_name,
@@ -34,9 +34,9 @@ from planner.engine.documents.build_steps.plan_terms import (
     uses_storage_replica,
 )
 from planner.engine.documents.build_steps.psd1 import Data, Shown, omit_empty, write
-from planner.engine.documents.build_steps.replica_steps import replica_data
-from planner.engine.documents.build_steps.storage_data import encrypted_csvs, storage_data
-from planner.engine.documents.build_steps.vm_data import vm_data
+from planner.engine.documents.build_steps.storage.storage_data import encrypted_csvs, storage_data
+from planner.engine.documents.build_steps.workload.replica_steps import replica_data
+from planner.engine.documents.build_steps.workload.vm_data import vm_data
 from planner.engine.documents.host_turns import first_node_names, host_turns
 from planner.engine.schema import Network, Node
 

@@ -19,11 +19,14 @@ from planner.engine.documents.acceptance.conditions import (
     other_nodes,
 )
 from planner.engine.documents.build_steps.added_steps import HAND_OVER_CHANGE
-from planner.engine.documents.build_steps.backup_copies import install_backup, protect_backups
-from planner.engine.documents.build_steps.cluster import validation_commands, validation_result
 from planner.engine.documents.build_steps.command_line import argument
 from planner.engine.documents.build_steps.model import DESK, Step, once, run
 from planner.engine.documents.build_steps.name_lists import awaits_nodes, every_node
+from planner.engine.documents.build_steps.nodes.cluster import (
+    validation_commands,
+    validation_result,
+)
+from planner.engine.documents.build_steps.nodes.processor_mode import after_version_update
 from planner.engine.documents.build_steps.plan_terms import (
     BLOCK,
     cluster_manager,
@@ -32,10 +35,13 @@ from planner.engine.documents.build_steps.plan_terms import (
     is_rolling_upgrade,
     uses_storage_replica,
 )
-from planner.engine.documents.build_steps.processor_mode import after_version_update
 from planner.engine.documents.build_steps.repetition import for_each
-from planner.engine.documents.build_steps.storage_data import encrypted_csvs, spare_volume
-from planner.engine.documents.build_steps.vm_data import TEST_VM, vm_names
+from planner.engine.documents.build_steps.storage.storage_data import encrypted_csvs, spare_volume
+from planner.engine.documents.build_steps.workload.backup_copies import (
+    install_backup,
+    protect_backups,
+)
+from planner.engine.documents.build_steps.workload.vm_data import TEST_VM, vm_names
 from planner.engine.documents.cluster_report_script import NAME as REPORT_SCRIPT
 from planner.engine.documents.content.steps import Caution
 from planner.engine.rules.queries.backup import IBM_CLIENT

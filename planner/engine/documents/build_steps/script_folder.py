@@ -5,7 +5,7 @@ import textwrap
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.documents.build_steps import data_file, step_list, steps
-from planner.engine.documents.build_steps.beside_cluster import built_plan
+from planner.engine.documents.build_steps.migration.beside_cluster import built_plan
 from planner.engine.documents.build_steps.name_lists import all_names
 from planner.engine.documents.build_steps.script_files import (
     PROTECT_HOSTS,

@@ -10,44 +10,44 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
 from planner.engine.core.workload.vm_origins import source_servers
 from planner.engine.documents.acceptance.conditions import has_cno
-from planner.engine.documents.build_steps.address_steps import (
+from planner.engine.documents.build_steps.handover import hand_over, prove_cluster
+from planner.engine.documents.build_steps.migration.hyper_v_migration import (
+    prepare_replacement,
+)
+from planner.engine.documents.build_steps.migration.move import migration_steps, review_vms
+from planner.engine.documents.build_steps.model import BuildStage, Step
+from planner.engine.documents.build_steps.name_lists import (
+    awaits_nodes,
+    every_node,
+    sheet_for_build,
+)
+from planner.engine.documents.build_steps.networks.address_steps import (
     joins_with_temporary_addresses,
     management_access,
     nic_addresses,
 )
-from planner.engine.documents.build_steps.cluster import create, networks, validation
-from planner.engine.documents.build_steps.cluster_quorum import quorum
-from planner.engine.documents.build_steps.features import initiators, roles_and_features
-from planner.engine.documents.build_steps.handover import hand_over, prove_cluster
-from planner.engine.documents.build_steps.hosts import (
+from planner.engine.documents.build_steps.networks.rdma_steps import rdma_steps
+from planner.engine.documents.build_steps.networks.switch_steps import switch_steps
+from planner.engine.documents.build_steps.nodes.cluster import create, networks, validation
+from planner.engine.documents.build_steps.nodes.cluster_quorum import quorum
+from planner.engine.documents.build_steps.nodes.features import initiators, roles_and_features
+from planner.engine.documents.build_steps.nodes.hosts import (
     expand_arrays,
     install_server_parts,
     install_windows,
     protect_existing_data,
     updates_and_activation,
 )
-from planner.engine.documents.build_steps.hyper_v_migration import (
-    prepare_replacement,
-)
-from planner.engine.documents.build_steps.hyper_v_settings import host_settings
-from planner.engine.documents.build_steps.identity import finish_directory, join_domain
-from planner.engine.documents.build_steps.model import BuildStage, Step
-from planner.engine.documents.build_steps.move import migration_steps, review_vms
-from planner.engine.documents.build_steps.name_lists import (
-    awaits_nodes,
-    every_node,
-    sheet_for_build,
-)
-from planner.engine.documents.build_steps.preparation import paper_check, rack_and_cables
-from planner.engine.documents.build_steps.rdma_steps import rdma_steps
-from planner.engine.documents.build_steps.recovery import other_site
-from planner.engine.documents.build_steps.shared_disks import disks
-from planner.engine.documents.build_steps.storage import prepare_storage
-from planner.engine.documents.build_steps.storage_connections import connect_storage
-from planner.engine.documents.build_steps.switch_steps import switch_steps
-from planner.engine.documents.build_steps.tpm_certificates import share_certificates
-from planner.engine.documents.build_steps.vms import create_test_vm, virtual_machines
-from planner.engine.documents.build_steps.volumes import cluster_volumes
+from planner.engine.documents.build_steps.nodes.hyper_v_settings import host_settings
+from planner.engine.documents.build_steps.nodes.identity import finish_directory, join_domain
+from planner.engine.documents.build_steps.nodes.preparation import paper_check, rack_and_cables
+from planner.engine.documents.build_steps.nodes.tpm_certificates import share_certificates
+from planner.engine.documents.build_steps.storage.arrays import prepare_storage
+from planner.engine.documents.build_steps.storage.shared_disks import disks
+from planner.engine.documents.build_steps.storage.storage_connections import connect_storage
+from planner.engine.documents.build_steps.storage.volumes import cluster_volumes
+from planner.engine.documents.build_steps.workload.recovery import other_site
+from planner.engine.documents.build_steps.workload.vms import create_test_vm, virtual_machines
 
 
 def new_cluster(plan: Plan, dates: ProjectDates | None) -> Iterator[BuildStage]:

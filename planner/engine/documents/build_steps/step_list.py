@@ -8,8 +8,8 @@ from planner.engine.change_plan.work import BuildCluster
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.documents.build_steps import Step, steps
-from planner.engine.documents.build_steps.beside_cluster import built_plan
-from planner.engine.documents.build_steps.hyper_v_migration import FIRST_STEP
+from planner.engine.documents.build_steps.migration.beside_cluster import built_plan
+from planner.engine.documents.build_steps.migration.hyper_v_migration import FIRST_STEP
 from planner.engine.documents.build_steps.model import EVERY_NODE, ONE_NODE
 from planner.engine.documents.build_steps.own_steps import logged_title
 from planner.engine.documents.build_steps.psd1 import Data, Shown, omit_empty, write

@@ -6,10 +6,10 @@ from typing import NamedTuple
 from planner.engine.analysis.placement.live_migration import can_live_migrate
 from planner.engine.core.plan import Plan
 from planner.engine.documents.acceptance.conditions import has_cno
-from planner.engine.documents.build_steps.connections import is_tagged, temporary_interface
 from planner.engine.documents.build_steps.data_file import validation_data
 from planner.engine.documents.build_steps.handover import ACCEPTANCE
 from planner.engine.documents.build_steps.model import run
+from planner.engine.documents.build_steps.networks.connections import is_tagged, temporary_interface
 from planner.engine.documents.build_steps.plan_terms import BLOCK, is_2008r2, is_rolling_upgrade
 from planner.engine.documents.content.steps import Caution, Instruction, Instructions
 

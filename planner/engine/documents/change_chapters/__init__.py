@@ -6,7 +6,7 @@ from dataclasses import replace
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.operations.replication import REPLICA_KINDS
 from planner.engine.core.plan import Plan
-from planner.engine.documents.build_steps.beside_cluster import replaces_cluster
+from planner.engine.documents.build_steps.migration.beside_cluster import replaces_cluster
 from planner.engine.documents.change_chapters.approval_page import approval_page
 from planner.engine.documents.change_chapters.new_cluster import replacement_sheets
 from planner.engine.documents.change_chapters.tasks import task_sections

@@ -8,7 +8,7 @@ from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.work import ExtendVolumes
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import gib
-from planner.engine.documents.build_steps.beside_cluster import built_plan, printed_plan
+from planner.engine.documents.build_steps.migration.beside_cluster import built_plan, printed_plan
 from planner.engine.documents.chapters.configuration.shared_tables import rows_table
 from planner.engine.documents.chapters.configuration.values import values
 from planner.engine.documents.chapters.configuration.wiring import cabling

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.documents.build_steps.command_line import wrapped
-from planner.engine.documents.build_steps.migration_tasks import offer_facts
+from planner.engine.documents.build_steps.migration.migration_tasks import offer_facts
 from planner.engine.documents.change_chapters.folding.procedures import Procedure
 from planner.engine.documents.change_chapters.folding.steps import Part, SharedStep
 from planner.engine.documents.change_chapters.folding.turns import limited, scope, wordings

@@ -18,7 +18,7 @@ from planner.engine.core.running.added_parts import increase
 from planner.engine.core.running.baseline import devices, is_client_hardware
 from planner.engine.core.text.formatting import and_list, gib
 from planner.engine.documents.build_steps.guesses import ASSUMED_MARK, ASSUMED_NOTE
-from planner.engine.documents.build_steps.hosts import setup_sees_luns
+from planner.engine.documents.build_steps.nodes.hosts import setup_sees_luns
 from planner.engine.documents.change_chapters import team_values as values
 from planner.engine.documents.change_chapters.team_values import Cables, Subject, Value, Values
 from planner.engine.documents.change_steps.volumes import NEVER_SHRINK

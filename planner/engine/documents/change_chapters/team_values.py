@@ -22,8 +22,11 @@ from planner.engine.core.hardware.traffic_classes import roce_nics, traffic_clas
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import NARROW, WRITE_IN, and_list, gbps, gib, pluralize
 from planner.engine.core.text.name_ranges import natural_sorted
+from planner.engine.documents.build_steps.networks.switch_ports import (
+    cable_networks,
+    with_guest_vlans,
+)
 from planner.engine.documents.build_steps.plan_terms import BLOCK, jumbo_mtu
-from planner.engine.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
 from planner.engine.documents.chapters.configuration.shared_tables import switch_port_text
 from planner.engine.documents.confirmed_values import confirmed_cluster_name
 from planner.engine.documents.content.blocks import BLANK

@@ -12,12 +12,12 @@ from planner.engine.change_plan.model import Task
 from planner.engine.change_plan.work import Own
 from planner.engine.core.plan import Plan
 from planner.engine.documents import build_steps
-from planner.engine.documents.build_steps.beside_cluster import built_plan
+from planner.engine.documents.build_steps.migration.beside_cluster import built_plan
 from planner.engine.documents.build_steps.model import Step
 from planner.engine.documents.build_steps.name_lists import all_names
+from planner.engine.documents.build_steps.nodes.temporary_controller import keep_domain_controller
 from planner.engine.documents.build_steps.own_steps import with_own_steps
 from planner.engine.documents.build_steps.own_task import own_task_step
-from planner.engine.documents.build_steps.temporary_controller import keep_domain_controller
 from planner.engine.documents.change_steps.backups import with_backups_paused
 from planner.engine.documents.change_steps.procedures import procedure, rollback
 from planner.engine.documents.change_steps.repairs import anchor_key

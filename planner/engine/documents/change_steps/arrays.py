@@ -11,13 +11,13 @@ from planner.engine.core.paths import copy_value, find_item
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.command_line import NO_PROMPT, Code, command
-from planner.engine.documents.build_steps.features import initiators
-from planner.engine.documents.build_steps.joining import reworded
-from planner.engine.documents.build_steps.leaving import drain_actions, health_check
 from planner.engine.documents.build_steps.model import Step, once, run
+from planner.engine.documents.build_steps.nodes.features import initiators
+from planner.engine.documents.build_steps.nodes.joining import reworded
+from planner.engine.documents.build_steps.nodes.leaving import drain_actions, health_check
 from planner.engine.documents.build_steps.plan_terms import BLOCK, is_2008r2, uses_mpio
-from planner.engine.documents.build_steps.storage import INITIATOR_IDS
-from planner.engine.documents.build_steps.storage_data import claims_disks
+from planner.engine.documents.build_steps.storage.arrays import INITIATOR_IDS
+from planner.engine.documents.build_steps.storage.storage_data import claims_disks
 from planner.engine.documents.change_steps.blanks import shown
 from planner.engine.documents.change_steps.cabling import (
     added_zones,

@@ -9,8 +9,8 @@ from dataclasses import replace
 
 from planner.engine.change_plan.model import ChangePlan, Task
 from planner.engine.documents.build_steps.guesses import guess
+from planner.engine.documents.build_steps.migration.waves import attached_disks
 from planner.engine.documents.build_steps.model import Step
-from planner.engine.documents.build_steps.waves import attached_disks
 from planner.engine.documents.change_steps.blanks import LABELS, existing_virtual_nic, shown
 from planner.engine.documents.change_steps.draining import STOPPED_VMS
 from planner.engine.documents.content.steps import QUOTED_OR_BLANK, Commands

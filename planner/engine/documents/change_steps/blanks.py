@@ -15,7 +15,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import devices
 from planner.engine.documents.build_steps.command_line import Value, compared, placeholder
 from planner.engine.documents.build_steps.guesses import NETWORK_LABELS, Guess, derived, guess
-from planner.engine.documents.build_steps.vm_data import vm_names
+from planner.engine.documents.build_steps.workload.vm_data import vm_names
 from planner.engine.documents.change_steps.domain_controllers import with_new_dns_servers
 from planner.engine.schema import Network, Vm
 

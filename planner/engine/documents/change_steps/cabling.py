@@ -14,12 +14,12 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
 from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.documents.build_steps.model import NETWORK_TEAM, Step, once
-from planner.engine.documents.build_steps.plan_terms import jumbo_mtu
-from planner.engine.documents.build_steps.switch_ports import (
+from planner.engine.documents.build_steps.networks.switch_ports import (
     cable_networks,
     carried_networks,
     with_guest_vlans,
 )
+from planner.engine.documents.build_steps.plan_terms import jumbo_mtu
 from planner.engine.documents.change_steps.node_links import (
     with_link_exception,
 )

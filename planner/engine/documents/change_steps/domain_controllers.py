@@ -11,7 +11,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.guesses import guess
 from planner.engine.documents.build_steps.model import Step, once
-from planner.engine.documents.build_steps.temporary_controller import add_temporary_controller
+from planner.engine.documents.build_steps.nodes.temporary_controller import add_temporary_controller
 from planner.engine.documents.change_steps.transition import Transition, on
 from planner.engine.schema import Network
 

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from planner.engine.change_plan.operations.routines import MoveDomain
-from planner.engine.documents.build_steps.leaving import health_check
 from planner.engine.documents.build_steps.model import DESK, Step, once
+from planner.engine.documents.build_steps.nodes.leaving import health_check
 from planner.engine.documents.build_steps.plan_terms import uses_s2d
 from planner.engine.documents.change_steps.settings import MANUAL_CHANGE, settings_table
 from planner.engine.documents.change_steps.transition import Transition, on

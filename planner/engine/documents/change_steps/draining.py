@@ -18,12 +18,16 @@ from planner.engine.documents.build_steps.command_line import (
     literal,
     placeholder,
 )
-from planner.engine.documents.build_steps.joining import migration_test
-from planner.engine.documents.build_steps.leaving import LOCKED_GUEST, drain_actions, health_check
 from planner.engine.documents.build_steps.model import Step, as_unit, run
+from planner.engine.documents.build_steps.nodes.joining import migration_test
+from planner.engine.documents.build_steps.nodes.leaving import (
+    LOCKED_GUEST,
+    drain_actions,
+    health_check,
+)
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
 from planner.engine.documents.build_steps.repetition import for_each
-from planner.engine.documents.build_steps.storage_maintenance import (
+from planner.engine.documents.build_steps.storage.storage_maintenance import (
     END_MAINTENANCE,
     find_drives,
 )

@@ -1,8 +1,8 @@
 """Steps that move a server's share of the nested volumes to its successor."""
 
 from planner.engine.documents.build_steps.command_line import literal
-from planner.engine.documents.build_steps.leaving import health_check
 from planner.engine.documents.build_steps.model import Step, as_unit, run
+from planner.engine.documents.build_steps.nodes.leaving import health_check
 from planner.engine.documents.change_steps.transition import Transition, on
 from planner.engine.documents.content.steps import Caution
 

@@ -13,21 +13,28 @@ from planner.engine.core.hardware.host_ports import uses_weights
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Connection, Plan, at_least
 from planner.engine.core.text.formatting import and_list
-from planner.engine.documents.build_steps.address_commands import (
+from planner.engine.documents.build_steps.command_line import NO_PROMPT, ON, Value, block, command
+from planner.engine.documents.build_steps.guesses import guess
+from planner.engine.documents.build_steps.model import Step, run
+from planner.engine.documents.build_steps.networks.address_commands import (
     address_commands,
     frame_size_command,
 )
-from planner.engine.documents.build_steps.cluster import network_role_commands
-from planner.engine.documents.build_steps.command_line import NO_PROMPT, ON, Value, block, command
-from planner.engine.documents.build_steps.connections import (
+from planner.engine.documents.build_steps.networks.connections import (
     host_tags,
     needs_tag,
     serves_iscsi_alone,
 )
-from planner.engine.documents.build_steps.guesses import guess
-from planner.engine.documents.build_steps.model import Step, run
-from planner.engine.documents.build_steps.network_checks import ping_commands, ping_targets
-from planner.engine.documents.build_steps.node_data import (
+from planner.engine.documents.build_steps.networks.network_checks import ping_commands, ping_targets
+from planner.engine.documents.build_steps.networks.switch_commands import (
+    nic_weight_commands,
+    team_commands,
+    virtual_nic_commands,
+    virtual_switch_commands,
+)
+from planner.engine.documents.build_steps.networks.switch_steps import AT_CONSOLE
+from planner.engine.documents.build_steps.nodes.cluster import network_role_commands
+from planner.engine.documents.build_steps.nodes.node_data import (
     host_adapter_data,
     lbfo_data,
     virtual_switch_data,
@@ -37,13 +44,6 @@ from planner.engine.documents.build_steps.plan_terms import (
     is_2008r2,
     vlan_adapters,
 )
-from planner.engine.documents.build_steps.switch_commands import (
-    nic_weight_commands,
-    team_commands,
-    virtual_nic_commands,
-    virtual_switch_commands,
-)
-from planner.engine.documents.build_steps.switch_steps import AT_CONSOLE
 from planner.engine.documents.change_steps.blanks import existing_virtual_nic, shown
 from planner.engine.documents.change_steps.cabling import cable_changes
 from planner.engine.documents.change_steps.node_links import (

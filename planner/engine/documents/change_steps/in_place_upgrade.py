@@ -11,8 +11,8 @@ from planner.engine.core.text.formatting import and_list, choice
 from planner.engine.core.text.labels import version_name
 from planner.engine.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.engine.documents.build_steps.command_line import block
-from planner.engine.documents.build_steps.hosts import QUORUM_BUG
 from planner.engine.documents.build_steps.model import Step, run
+from planner.engine.documents.build_steps.nodes.hosts import QUORUM_BUG
 from planner.engine.documents.build_steps.plan_terms import uses_mpio
 from planner.engine.documents.change_steps.draining import drain, resume
 from planner.engine.documents.change_steps.host_network import (

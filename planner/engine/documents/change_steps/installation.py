@@ -11,29 +11,29 @@ from planner.engine.core.hardware.traffic_classes import has_roce
 from planner.engine.core.paths import with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.labels import version_name
-from planner.engine.documents.build_steps.features import initiators
 from planner.engine.documents.build_steps.guesses import Guess
-from planner.engine.documents.build_steps.hosts import setup_sees_luns
-from planner.engine.documents.build_steps.identity import join_domain
-from planner.engine.documents.build_steps.iscsi_sessions import iscsi_steps
-from planner.engine.documents.build_steps.joining import (
+from planner.engine.documents.build_steps.model import Step, once, run
+from planner.engine.documents.build_steps.networks.network_checks import check_rdma
+from planner.engine.documents.build_steps.nodes.features import initiators
+from planner.engine.documents.build_steps.nodes.hosts import setup_sees_luns
+from planner.engine.documents.build_steps.nodes.identity import join_domain
+from planner.engine.documents.build_steps.nodes.joining import (
     ALL_OFFLINE,
     adapted,
     installation_notes,
     node_install_steps,
     reworded,
 )
-from planner.engine.documents.build_steps.model import Step, once, run
-from planner.engine.documents.build_steps.network_checks import check_rdma
-from planner.engine.documents.build_steps.node_data import CHAP, own_switches
+from planner.engine.documents.build_steps.nodes.node_data import CHAP, own_switches
+from planner.engine.documents.build_steps.nodes.tpm_certificates import import_certificates
 from planner.engine.documents.build_steps.plan_terms import BLOCK, behind_switch_or_team
 from planner.engine.documents.build_steps.stages import network_stage
-from planner.engine.documents.build_steps.storage_connections import (
+from planner.engine.documents.build_steps.storage.iscsi_sessions import iscsi_steps
+from planner.engine.documents.build_steps.storage.storage_connections import (
     FIND_HARDWARE_IDS,
     configure_mpio,
     set_timers,
 )
-from planner.engine.documents.build_steps.tpm_certificates import import_certificates
 from planner.engine.documents.change_steps.blanks import with_new_adapter_names
 from planner.engine.documents.change_steps.cabling import added_zones, zoning_actions
 from planner.engine.documents.change_steps.host_network import (

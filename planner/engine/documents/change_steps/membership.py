@@ -16,10 +16,12 @@ from planner.engine.change_plan.work import (
 from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.text.formatting import and_list
 from planner.engine.core.workload.vms import MIN_VM_VERSION
-from planner.engine.documents.build_steps.address_steps import host_address_steps
 from planner.engine.documents.build_steps.handover import TRIAL_PERIOD, finish_upgrade
-from planner.engine.documents.build_steps.hyper_v_settings import host_settings
-from planner.engine.documents.build_steps.joining import (
+from planner.engine.documents.build_steps.model import ONE_NODE, Step, once, run
+from planner.engine.documents.build_steps.networks.address_steps import host_address_steps
+from planner.engine.documents.build_steps.networks.switch_steps import create_switches
+from planner.engine.documents.build_steps.nodes.hyper_v_settings import host_settings
+from planner.engine.documents.build_steps.nodes.joining import (
     adapted,
     join_cluster,
     migration_test,
@@ -27,19 +29,17 @@ from planner.engine.documents.build_steps.joining import (
     put_into_service,
     validate_upgraded_node,
 )
-from planner.engine.documents.build_steps.leaving import (
+from planner.engine.documents.build_steps.nodes.leaving import (
     eviction_actions,
     health_check,
     move_local_vms,
 )
-from planner.engine.documents.build_steps.model import ONE_NODE, Step, once, run
+from planner.engine.documents.build_steps.nodes.upgrade_preparation import check_upgrade_readiness
+from planner.engine.documents.build_steps.nodes.vmm import refresh_vmm
 from planner.engine.documents.build_steps.plan_terms import (
     upgrade_needs_maintenance_mode,
     uses_s2d,
 )
-from planner.engine.documents.build_steps.switch_steps import create_switches
-from planner.engine.documents.build_steps.upgrade_preparation import check_upgrade_readiness
-from planner.engine.documents.build_steps.vmm import refresh_vmm
 from planner.engine.documents.change_steps.cabling import new_cables
 from planner.engine.documents.change_steps.draining import drain
 from planner.engine.documents.change_steps.drive_retirement import (

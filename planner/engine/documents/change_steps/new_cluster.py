@@ -6,15 +6,23 @@ from dataclasses import replace
 from planner.engine.analysis.connections.port_numbers import with_port_numbers
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.work import ExtendVolumes, InstallArray, InstallSwitches
-from planner.engine.documents.build_steps.beside_cluster import built_plan
 from planner.engine.documents.build_steps.guesses import blank_label, guess
+from planner.engine.documents.build_steps.migration.beside_cluster import built_plan
+from planner.engine.documents.build_steps.migration.waves import (
+    arrival,
+    records,
+    rollback,
+    transfer,
+)
+from planner.engine.documents.build_steps.migration.waves.methods import (
+    transfer_steps,
+    uses_move_vm,
+)
+from planner.engine.documents.build_steps.migration.waves.route import Route
 from planner.engine.documents.build_steps.model import Step, as_unit, once
+from planner.engine.documents.build_steps.nodes.preparation import connect_switches
 from planner.engine.documents.build_steps.plan_terms import OVER_IP, volume_folder
-from planner.engine.documents.build_steps.preparation import connect_switches
-from planner.engine.documents.build_steps.vms import create_new_vms, place_vms
-from planner.engine.documents.build_steps.waves import arrival, records, rollback, transfer
-from planner.engine.documents.build_steps.waves.methods import transfer_steps, uses_move_vm
-from planner.engine.documents.build_steps.waves.route import Route
+from planner.engine.documents.build_steps.workload.vms import create_new_vms, place_vms
 from planner.engine.documents.change_steps.blanks import vm_list
 from planner.engine.documents.change_steps.cabling import new_cables
 from planner.engine.documents.change_steps.replication import check_replication, finish_replication

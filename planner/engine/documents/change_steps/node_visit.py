@@ -9,10 +9,10 @@ from planner.engine.core.plan import Plan
 from planner.engine.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.engine.documents.build_steps.command_line import command
 from planner.engine.documents.build_steps.model import Step, run
-from planner.engine.documents.build_steps.node_data import rdma_mappings, rdma_nics
+from planner.engine.documents.build_steps.networks.rdma_steps import rdma_steps
+from planner.engine.documents.build_steps.nodes.node_data import rdma_mappings, rdma_nics
 from planner.engine.documents.build_steps.plan_terms import BLOCK, jumbo_mtu, uses_mpio
-from planner.engine.documents.build_steps.rdma_steps import rdma_steps
-from planner.engine.documents.build_steps.storage_data import lun_arrays, paths_per_lun
+from planner.engine.documents.build_steps.storage.storage_data import lun_arrays, paths_per_lun
 from planner.engine.documents.change_steps.cabling import recable_node
 from planner.engine.documents.change_steps.draining import drain, resume
 from planner.engine.documents.change_steps.host_network import (

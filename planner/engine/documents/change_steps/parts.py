@@ -6,8 +6,8 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.added_parts import count_gpus
 from planner.engine.core.text.formatting import TIMES, and_list, gib
-from planner.engine.documents.build_steps.address_steps import new_nic_commands
 from planner.engine.documents.build_steps.model import Step, once, run
+from planner.engine.documents.build_steps.networks.address_steps import new_nic_commands
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
 from planner.engine.documents.change_steps.transition import RACK, Transition, on
 from planner.engine.schema import Hba, Nic, Node

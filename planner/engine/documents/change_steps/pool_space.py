@@ -10,7 +10,7 @@ from planner.engine.core.text.formatting import gib
 from planner.engine.documents.build_steps.command_line import Code
 from planner.engine.documents.build_steps.model import Step, as_unit
 from planner.engine.documents.build_steps.repetition import for_each
-from planner.engine.documents.build_steps.storage_data import POOL
+from planner.engine.documents.build_steps.storage.storage_data import POOL
 from planner.engine.documents.change_steps.transition import Transition, on
 from planner.engine.schema import Volume
 

@@ -6,17 +6,17 @@ from planner.engine.change_plan.work import ChangeSettings, Prepare, VisitNode
 from planner.engine.core.hardware.traffic_classes import has_roce
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
-from planner.engine.documents.build_steps.hyper_v_migration import check_vms
-from planner.engine.documents.build_steps.leaving import health_check
+from planner.engine.documents.build_steps.migration.hyper_v_migration import check_vms
+from planner.engine.documents.build_steps.migration.waves.route import Route
 from planner.engine.documents.build_steps.model import Step, run
-from planner.engine.documents.build_steps.plan_terms import is_2008r2, jumbo_mtu, uses_mpio
-from planner.engine.documents.build_steps.tpm_certificates import secure_certificates
-from planner.engine.documents.build_steps.upgrade_preparation import (
+from planner.engine.documents.build_steps.nodes.leaving import health_check
+from planner.engine.documents.build_steps.nodes.tpm_certificates import secure_certificates
+from planner.engine.documents.build_steps.nodes.upgrade_preparation import (
     kerberos_actions,
     verify_backups,
 )
-from planner.engine.documents.build_steps.vmm import check_vmm
-from planner.engine.documents.build_steps.waves.route import Route
+from planner.engine.documents.build_steps.nodes.vmm import check_vmm
+from planner.engine.documents.build_steps.plan_terms import is_2008r2, jumbo_mtu, uses_mpio
 from planner.engine.documents.change_steps.transition import Transition, on
 
 OPEN_CONSOLE = "Test that a local administrator can sign in through the node's BMC, and sign out."

@@ -23,11 +23,11 @@ from planner.engine.change_plan.work import (
     VisitNode,
 )
 from planner.engine.core.plan import Plan
-from planner.engine.documents.build_steps.beside_cluster import printed_plan
 from planner.engine.documents.build_steps.handover import hand_over_change
+from planner.engine.documents.build_steps.migration.beside_cluster import printed_plan
+from planner.engine.documents.build_steps.migration.move import last_steps
 from planner.engine.documents.build_steps.model import Step
-from planner.engine.documents.build_steps.move import last_steps
-from planner.engine.documents.build_steps.temporary_vlans import allow_temporary_vlans
+from planner.engine.documents.build_steps.networks.temporary_vlans import allow_temporary_vlans
 from planner.engine.documents.change_steps import (
     arrays,
     domain_move,

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from planner.engine.change_plan.work import Reconnect
 from planner.engine.core.text.formatting import and_list
-from planner.engine.documents.build_steps.leaving import health_check
 from planner.engine.documents.build_steps.model import DESK, Step, once
+from planner.engine.documents.build_steps.nodes.leaving import health_check
 from planner.engine.documents.change_steps.settings import settings_table
 from planner.engine.documents.change_steps.transition import RACK, Transition
 from planner.engine.documents.content.steps import Caution

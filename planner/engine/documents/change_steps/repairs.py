@@ -10,8 +10,8 @@ from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.running.health import describe_fault, remedy_for
 from planner.engine.documents.build_steps.model import Step, run
 from planner.engine.documents.build_steps.plan_terms import is_2008r2, uses_mpio
-from planner.engine.documents.build_steps.storage_connections import list_paths
-from planner.engine.documents.build_steps.storage_data import claims_disks
+from planner.engine.documents.build_steps.storage.storage_connections import list_paths
+from planner.engine.documents.build_steps.storage.storage_data import claims_disks
 from planner.engine.documents.change_steps.transition import ALL_VMS, Transition, on
 from planner.engine.schema import Node, Observation
 from planner.engine.schema.health import FaultKind

@@ -10,16 +10,16 @@ from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.operations.repairs import prepared_cluster
 from planner.engine.change_plan.operations.replication import AddReplicaBroker, SetUpReplica
 from planner.engine.core.plan import Plan
-from planner.engine.documents.build_steps import recovery
 from planner.engine.documents.build_steps.guesses import blank_label
+from planner.engine.documents.build_steps.migration.waves.methods import uses_move_vm
 from planner.engine.documents.build_steps.model import DESK, Step, once, run
-from planner.engine.documents.build_steps.replica_steps import (
+from planner.engine.documents.build_steps.workload import recovery
+from planner.engine.documents.build_steps.workload.replica_steps import (
     PREPARE_STEP,
     REPLICATE_STEP,
     prepare_replica,
     start_replication,
 )
-from planner.engine.documents.build_steps.waves.methods import uses_move_vm
 from planner.engine.documents.change_steps.blanks import with_guesses
 from planner.engine.documents.change_steps.settings import MANUAL_CHANGE, settings_table
 from planner.engine.documents.change_steps.transition import ALL_VMS, Transition, on, placed

@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Sequence
 
 from planner.engine.documents.build_steps.command_line import Code, Value, literal
+from planner.engine.documents.build_steps.migration.waves.route import Route
+from planner.engine.documents.build_steps.migration.waves.transfer import REQUIRE_OFF
 from planner.engine.documents.build_steps.model import Step, as_unit, once
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
 from planner.engine.documents.build_steps.repetition import for_each
-from planner.engine.documents.build_steps.waves.route import Route
-from planner.engine.documents.build_steps.waves.transfer import REQUIRE_OFF
 from planner.engine.documents.change_steps.blanks import vm_list
 from planner.engine.documents.change_steps.transition import ALL_VMS, Transition
 from planner.engine.documents.change_steps.vm_names import mark_guessed_names

@@ -7,20 +7,20 @@ from planner.engine.change_plan.work import RetireCluster
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, gib, join_names
 from planner.engine.documents.build_steps.command_line import block, literal
-from planner.engine.documents.build_steps.erasure import erasure_caution
-from planner.engine.documents.build_steps.hyper_v_migration import (
+from planner.engine.documents.build_steps.migration.hyper_v_migration import (
     OUTSIDE_CONTROLLER,
     RETIRE_HOSTS,
     keeps_controller_outside,
 )
+from planner.engine.documents.build_steps.migration.waves.access import remove_delegation
+from planner.engine.documents.build_steps.migration.waves.methods import uses_move_vm
+from planner.engine.documents.build_steps.migration.waves.route import RECORD_FILES
 from planner.engine.documents.build_steps.model import DESK, Step, as_unit, once, run
+from planner.engine.documents.build_steps.networks.temporary_vlans import remove_temporary_vlans
+from planner.engine.documents.build_steps.nodes.erasure import erasure_caution
+from planner.engine.documents.build_steps.nodes.processor_mode import after_version_update
+from planner.engine.documents.build_steps.nodes.vmm import remove_from_vmm
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
-from planner.engine.documents.build_steps.processor_mode import after_version_update
-from planner.engine.documents.build_steps.temporary_vlans import remove_temporary_vlans
-from planner.engine.documents.build_steps.vmm import remove_from_vmm
-from planner.engine.documents.build_steps.waves.access import remove_delegation
-from planner.engine.documents.build_steps.waves.methods import uses_move_vm
-from planner.engine.documents.build_steps.waves.route import RECORD_FILES
 from planner.engine.documents.change_steps.replication import replica_version_warning, retire_broker
 from planner.engine.documents.change_steps.retired_vms import retire_vms
 from planner.engine.documents.change_steps.transition import (

@@ -13,9 +13,12 @@ from planner.engine.change_plan.operations.routines import (
     SplitStack,
 )
 from planner.engine.core.text.formatting import storage_size
-from planner.engine.documents.build_steps.backup_copies import install_backup, protect_backups
-from planner.engine.documents.build_steps.leaving import health_check
 from planner.engine.documents.build_steps.model import NETWORK_TEAM, Step, once
+from planner.engine.documents.build_steps.nodes.leaving import health_check
+from planner.engine.documents.build_steps.workload.backup_copies import (
+    install_backup,
+    protect_backups,
+)
 from planner.engine.documents.change_steps.settings import MANUAL_CHANGE, settings_table
 from planner.engine.documents.change_steps.transition import STORAGE_TEAM, Transition, on
 from planner.engine.documents.content.steps import Caution

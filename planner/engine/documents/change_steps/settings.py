@@ -13,18 +13,18 @@ from planner.engine.change_plan.operations.from_differences import COMPATIBILITY
 from planner.engine.change_plan.work import ChangeSettings, Manual, VisitNode
 from planner.engine.core.paths import find_item
 from planner.engine.core.plan import Plan, at_least
-from planner.engine.documents.build_steps import processor_mode
-from planner.engine.documents.build_steps.cluster import network_role_commands
 from planner.engine.documents.build_steps.command_line import ON, Code, command
 from planner.engine.documents.build_steps.data_file import HEARTBEAT, hyper_v_data
 from planner.engine.documents.build_steps.data_values import gigabytes
 from planner.engine.documents.build_steps.guesses import derived
-from planner.engine.documents.build_steps.hosts import host_commands
-from planner.engine.documents.build_steps.joining import migration_test
 from planner.engine.documents.build_steps.model import DESK, Step, as_unit, once, run
+from planner.engine.documents.build_steps.nodes import processor_mode
+from planner.engine.documents.build_steps.nodes.cluster import network_role_commands
+from planner.engine.documents.build_steps.nodes.hosts import host_commands
+from planner.engine.documents.build_steps.nodes.joining import migration_test
 from planner.engine.documents.build_steps.plan_terms import is_2008r2
 from planner.engine.documents.build_steps.repetition import for_each
-from planner.engine.documents.build_steps.vm_data import PRIORITIES, vm_names
+from planner.engine.documents.build_steps.workload.vm_data import PRIORITIES, vm_names
 from planner.engine.documents.change_steps.blanks import vm_list
 from planner.engine.documents.change_steps.host_network import rebuilt_networks
 from planner.engine.documents.change_steps.transition import ALL_VMS, Transition, on, only_node

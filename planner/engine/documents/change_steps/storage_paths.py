@@ -13,14 +13,17 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.documents.build_steps.command_line import NO_PROMPT, Code, literal
 from planner.engine.documents.build_steps.data_values import Entry, entries
-from planner.engine.documents.build_steps.iscsi_sessions import WITHOUT_CHAP, connect_sessions
 from planner.engine.documents.build_steps.model import Step, as_unit, once
-from planner.engine.documents.build_steps.node_data import CHAP, session_data
+from planner.engine.documents.build_steps.nodes.node_data import CHAP, session_data
 from planner.engine.documents.build_steps.plan_terms import is_2008r2, needs_zones, uses_mpio
 from planner.engine.documents.build_steps.psd1 import Data
 from planner.engine.documents.build_steps.repetition import for_each
-from planner.engine.documents.build_steps.storage_connections import configure_mpio
-from planner.engine.documents.build_steps.storage_data import (
+from planner.engine.documents.build_steps.storage.iscsi_sessions import (
+    WITHOUT_CHAP,
+    connect_sessions,
+)
+from planner.engine.documents.build_steps.storage.storage_connections import configure_mpio
+from planner.engine.documents.build_steps.storage.storage_data import (
     claims_disks,
     lun_arrays,
     paths_per_lun,

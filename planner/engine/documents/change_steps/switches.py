@@ -7,8 +7,8 @@ from planner.engine.analysis.connections.switch_links import switch_links, uplin
 from planner.engine.change_plan.work import AddSwitch, RemoveSwitch
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, pluralize
-from planner.engine.documents.build_steps.leaving import health_check
 from planner.engine.documents.build_steps.model import NETWORK_TEAM, Step, once
+from planner.engine.documents.build_steps.nodes.leaving import health_check
 from planner.engine.documents.change_steps.transition import RACK, Transition
 from planner.engine.documents.content.steps import Caution, Instruction
 from planner.engine.schema import Switch

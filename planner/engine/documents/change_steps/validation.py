@@ -6,13 +6,13 @@ from planner.engine.analysis.spare_lun import unused_lun
 from planner.engine.change_plan.work import FullValidation, Validate
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
-from planner.engine.documents.build_steps.cluster import validation_commands
 from planner.engine.documents.build_steps.command_line import command, placeholder
 from planner.engine.documents.build_steps.guesses import Guess, derived
-from planner.engine.documents.build_steps.joining import online_validation
 from planner.engine.documents.build_steps.model import DESK, NETWORK_TEAM, Step, as_unit, once, run
+from planner.engine.documents.build_steps.networks.temporary_vlans import remove_temporary_vlans
+from planner.engine.documents.build_steps.nodes.cluster import validation_commands
+from planner.engine.documents.build_steps.nodes.joining import online_validation
 from planner.engine.documents.build_steps.plan_terms import BLOCK, disk_name, is_2008r2
-from planner.engine.documents.build_steps.temporary_vlans import remove_temporary_vlans
 from planner.engine.documents.change_steps.load_balancing import RESTORE, pausing_task
 from planner.engine.documents.change_steps.transition import ALL_VMS, Transition, on
 from planner.engine.documents.change_steps.volumes import REQUIRE_UNUSED_DISK, TEST_DISK

@@ -9,11 +9,16 @@ from planner.engine.change_plan.operations.config_store import (
 )
 from planner.engine.core.plan import Plan
 from planner.engine.documents.build_steps.command_line import Code, block
+from planner.engine.documents.build_steps.migration.waves import (
+    arrival,
+    records,
+    rollback,
+    transfer,
+)
+from planner.engine.documents.build_steps.migration.waves.route import VOLUME_FILE, Route
 from planner.engine.documents.build_steps.model import Step, once, run
 from planner.engine.documents.build_steps.plan_terms import disk_name
 from planner.engine.documents.build_steps.repetition import for_each
-from planner.engine.documents.build_steps.waves import arrival, records, rollback, transfer
-from planner.engine.documents.build_steps.waves.route import VOLUME_FILE, Route
 from planner.engine.documents.change_steps.storage_paths import path_check
 from planner.engine.documents.change_steps.transition import ALL_VMS, STORAGE_TEAM, on
 from planner.engine.documents.change_steps.volumes import (

@@ -22,19 +22,19 @@ from planner.engine.documents.build_steps.command_line import (
     literal,
 )
 from planner.engine.documents.build_steps.data_values import Entry, entries, gigabytes
-from planner.engine.documents.build_steps.leaving import health_check
 from planner.engine.documents.build_steps.model import Step, as_unit, once, run
+from planner.engine.documents.build_steps.nodes.leaving import health_check
 from planner.engine.documents.build_steps.plan_terms import BLOCK, disk_name, is_2008r2, uses_mpio
 from planner.engine.documents.build_steps.repetition import Variable, for_each, per_item
-from planner.engine.documents.build_steps.shared_disks import format_disks, lun_details
-from planner.engine.documents.build_steps.storage import grant_cluster_access, provide_shares
-from planner.engine.documents.build_steps.storage_data import (
+from planner.engine.documents.build_steps.storage.arrays import grant_cluster_access, provide_shares
+from planner.engine.documents.build_steps.storage.shared_disks import format_disks, lun_details
+from planner.engine.documents.build_steps.storage.storage_data import (
     POOL,
     RESILIENCY,
     shared_volumes,
     storage_data,
 )
-from planner.engine.documents.build_steps.volumes import (
+from planner.engine.documents.build_steps.storage.volumes import (
     encrypt_volumes,
     tier_command,
     volume_commands,

@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from planner.engine.change_plan.work import SetWitness
-from planner.engine.documents.build_steps.cluster_quorum import (
+from planner.engine.documents.build_steps.data_file import quorum_data
+from planner.engine.documents.build_steps.model import Step
+from planner.engine.documents.build_steps.nodes.cluster_quorum import (
     configure_quorum,
     create_witness_share,
 )
-from planner.engine.documents.build_steps.data_file import quorum_data
-from planner.engine.documents.build_steps.model import Step
 from planner.engine.documents.change_steps.transition import Transition, placed
 from planner.engine.documents.change_steps.volumes import create_volumes, retire_volumes
 

@@ -16,8 +16,8 @@ from planner.engine.analysis.connections.subnets import network_with
 from planner.engine.analysis.placement.model import instance_names
 from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
+from planner.engine.documents.build_steps.networks.switch_ports import port_networks
 from planner.engine.documents.build_steps.plan_terms import interface_alias
-from planner.engine.documents.build_steps.switch_ports import port_networks
 from planner.engine.documents.confirmed_values import confirmed_values
 from planner.engine.documents.netbox.objects import (
     MAX_DESCRIPTION,

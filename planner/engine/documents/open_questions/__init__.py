@@ -23,7 +23,7 @@ from planner.engine.core.running.unread_nodes import unread_nodes
 from planner.engine.core.text.formatting import join_names
 from planner.engine.core.text.question_sentences import question_sentence
 from planner.engine.core.text.subject_labels import field_at
-from planner.engine.documents.build_steps.beside_cluster import printed_plan
+from planner.engine.documents.build_steps.migration.beside_cluster import printed_plan
 from planner.engine.documents.open_questions.array_support import (
     ARRAY_SUPPORT,
     support_details,

@@ -8,7 +8,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import date, join_names
 from planner.engine.core.workload.backup import sells_backup
 from planner.engine.documents.acceptance.conditions import declines_backup
-from planner.engine.documents.build_steps.conversion.tools import rehearsed_waves
+from planner.engine.documents.build_steps.migration.conversion.tools import rehearsed_waves
 from planner.engine.documents.prerequisites.model import Prerequisite, ask_for, during_build, need
 
 MAX_DAYS = 6  # The schedule dates the other waves.

@@ -7,7 +7,7 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.hardware.hosted_arrays import physical_arrays
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import WRITE_IN, and_list, number
-from planner.engine.documents.build_steps.hyper_v_migration import needs_migration_share
+from planner.engine.documents.build_steps.migration.hyper_v_migration import needs_migration_share
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.deal import deal
 from planner.engine.documents.prerequisites.model import (

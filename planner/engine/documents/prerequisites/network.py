@@ -23,13 +23,13 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import renamed_baseline
 from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.core.text.formatting import and_list, number, pluralize, with_unit
-from planner.engine.documents.build_steps.connections import storage_on
-from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
-from planner.engine.documents.build_steps.switch_ports import (
+from planner.engine.documents.build_steps.networks.connections import storage_on
+from planner.engine.documents.build_steps.networks.switch_ports import (
     cable_networks,
     trunk_text,
     with_guest_vlans,
 )
+from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.host_turns import first_node_names
 from planner.engine.documents.prerequisites.model import (
     Prerequisite,

@@ -6,7 +6,7 @@ from planner.engine.core.dates.project_dates import ProjectDates
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
 from planner.engine.core.workload.backup import sold_protection
-from planner.engine.documents.build_steps.replica_steps import (
+from planner.engine.documents.build_steps.workload.replica_steps import (
     CERTIFICATES,
     replica_link_speeds,
     replica_vlans,

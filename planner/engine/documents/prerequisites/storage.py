@@ -14,7 +14,7 @@ from planner.engine.core.running.baseline import existing_device
 from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.core.text.formatting import and_list, number, pluralize, with_unit
 from planner.engine.documents.acceptance.conditions import uncabled_file_servers
-from planner.engine.documents.build_steps.beside_cluster import kept_shares
+from planner.engine.documents.build_steps.migration.beside_cluster import kept_shares
 from planner.engine.documents.build_steps.plan_terms import (
     BLOCK,
     copying_arrays,
@@ -27,7 +27,7 @@ from planner.engine.documents.build_steps.plan_terms import (
     storage_replica_sources,
     uses_mpio,
 )
-from planner.engine.documents.build_steps.storage_data import (
+from planner.engine.documents.build_steps.storage.storage_data import (
     has_assumed_dsm,
     paths_per_lun,
     spare_volume,

@@ -20,8 +20,8 @@ from planner.engine.core.hardware.rooms import switch_twins
 from planner.engine.core.hardware.traffic_classes import ROCE
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, pluralize
+from planner.engine.documents.build_steps.networks.switch_ports import trunk_text
 from planner.engine.documents.build_steps.plan_terms import jumbo_mtu
-from planner.engine.documents.build_steps.switch_ports import trunk_text
 from planner.engine.documents.prerequisites.model import (
     Prerequisite,
     names_in_sentence,

@@ -12,9 +12,9 @@ from planner.engine.core.hardware.host_ports import host_networks, uses_weights
 from planner.engine.core.hardware.traffic_classes import roce_nics, traffic_classes
 from planner.engine.core.plan import Connection, Plan, at_least
 from planner.engine.core.text.formatting import and_list, choice, number, percent, yes_no
-from planner.engine.documents.build_steps.address_commands import ETHERNET_HEADER
-from planner.engine.documents.build_steps.connections import is_tagged
-from planner.engine.documents.build_steps.node_data import own_switches, traffic_class_data
+from planner.engine.documents.build_steps.networks.address_commands import ETHERNET_HEADER
+from planner.engine.documents.build_steps.networks.connections import is_tagged
+from planner.engine.documents.build_steps.nodes.node_data import own_switches, traffic_class_data
 from planner.engine.documents.build_steps.plan_terms import (
     hyper_v_switch_name,
     interface_alias,

@@ -10,7 +10,7 @@ from planner.engine.core.hardware.standby import dormant_ports
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, choice, number, pluralize
 from planner.engine.documents.build_steps.plan_terms import is_2008r2, uses_storage_replica
-from planner.engine.documents.build_steps.storage_data import lun_arrays, presenting_arrays
+from planner.engine.documents.build_steps.storage.storage_data import lun_arrays, presenting_arrays
 from planner.engine.documents.chapters.configuration.shared_tables import (
     Setting,
     Values,

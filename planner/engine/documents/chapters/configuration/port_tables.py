@@ -14,7 +14,10 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import WRITE_IN, number
 from planner.engine.core.text.name_ranges import name_ranges, natural_sorted
 from planner.engine.diagrams.wiring import network_family
-from planner.engine.documents.build_steps.switch_ports import cable_networks, with_guest_vlans
+from planner.engine.documents.build_steps.networks.switch_ports import (
+    cable_networks,
+    with_guest_vlans,
+)
 from planner.engine.documents.chapters.configuration.shared_tables import names_text
 from planner.engine.documents.content.blocks import (
     Block,

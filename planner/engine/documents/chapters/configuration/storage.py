@@ -35,7 +35,11 @@ from planner.engine.documents.build_steps.plan_terms import (
     disk_name,
     uses_storage_replica,
 )
-from planner.engine.documents.build_steps.storage_data import is_presented, luns_by_id, spare_volume
+from planner.engine.documents.build_steps.storage.storage_data import (
+    is_presented,
+    luns_by_id,
+    spare_volume,
+)
 from planner.engine.documents.chapters.configuration.inventory import model_text
 from planner.engine.documents.chapters.configuration.shared_tables import (
     Row,

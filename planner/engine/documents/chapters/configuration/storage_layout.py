@@ -7,7 +7,7 @@ from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list, choice, number, tb, whole_gib
 from planner.engine.documents.build_steps.plan_terms import uses_storage_replica
-from planner.engine.documents.build_steps.storage_data import lun_arrays, presenting_arrays
+from planner.engine.documents.build_steps.storage.storage_data import lun_arrays, presenting_arrays
 from planner.engine.documents.chapters.configuration import iscsi_sessions, storage, zoning
 from planner.engine.documents.chapters.configuration.shared_tables import (
     Header,

@@ -8,7 +8,7 @@ from planner.engine.core.hardware.name_resolution import dns_servers
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
 from planner.engine.documents.build_steps.plan_terms import hbas_for, is_rolling_upgrade
-from planner.engine.documents.build_steps.storage_data import luns_by_id
+from planner.engine.documents.build_steps.storage.storage_data import luns_by_id
 from planner.engine.documents.chapters.configuration import storage
 from planner.engine.documents.chapters.configuration.nodes import address_tables
 from planner.engine.documents.chapters.configuration.settings import credential_guard

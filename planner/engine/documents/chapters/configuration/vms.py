@@ -16,9 +16,9 @@ from planner.engine.core.text.formatting import and_list, choice, number, plural
 from planner.engine.core.text.name_ranges import abbreviate_names, list_items, natural_sorted
 from planner.engine.core.workload.host_devices import has_local_disk, local_drives
 from planner.engine.core.workload.vms import split_by_volume, volumes_of
-from planner.engine.documents.build_steps.conversion.tools import fixed_disk_note
+from planner.engine.documents.build_steps.migration.conversion.tools import fixed_disk_note
 from planner.engine.documents.build_steps.plan_terms import hyper_v_switch_name, is_2008r2
-from planner.engine.documents.build_steps.vm_data import memory_mib, vm_name, vm_names
+from planner.engine.documents.build_steps.workload.vm_data import memory_mib, vm_name, vm_names
 from planner.engine.documents.chapters.configuration.shared_tables import (
     Header,
     Row,

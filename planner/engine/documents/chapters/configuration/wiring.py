@@ -31,7 +31,7 @@ from planner.engine.diagrams.svg import (
     render_diagram,
     render_rack_diagrams,
 )
-from planner.engine.documents.build_steps.switch_ports import trunk_text, with_guest_vlans
+from planner.engine.documents.build_steps.networks.switch_ports import trunk_text, with_guest_vlans
 from planner.engine.documents.chapters.configuration.host_networking import host_networking_tables
 from planner.engine.documents.chapters.configuration.shared_tables import (
     Header,

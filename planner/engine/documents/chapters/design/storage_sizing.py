@@ -34,7 +34,7 @@ from planner.engine.core.plan import Plan, at_least
 from planner.engine.core.running.unread_nodes import unread_nodes
 from planner.engine.core.text.formatting import TIMES, gib_to_tb, number, percent, whole_gib
 from planner.engine.core.text.name_ranges import abbreviate_names
-from planner.engine.documents.build_steps.beside_cluster import space_shortfalls
+from planner.engine.documents.build_steps.migration.beside_cluster import space_shortfalls
 from planner.engine.documents.content.blocks import Block, Column, Table, Text, table
 
 MAX_NAMES = 4

@@ -21,9 +21,9 @@ from planner.engine.documents.acceptance.conditions import (
     storage_is_repaired,
 )
 from planner.engine.documents.acceptance.vms import MAINTENANCE
-from planner.engine.documents.build_steps.cluster_quorum import move_core_group
 from planner.engine.documents.build_steps.model import run
-from planner.engine.documents.build_steps.storage_maintenance import (
+from planner.engine.documents.build_steps.nodes.cluster_quorum import move_core_group
+from planner.engine.documents.build_steps.storage.storage_maintenance import (
     END_MAINTENANCE,
     START_MAINTENANCE,
     find_drives,

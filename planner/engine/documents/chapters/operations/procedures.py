@@ -27,9 +27,9 @@ from planner.engine.documents.build_steps.plan_terms import (
     uses_mpio,
     uses_storage_replica,
 )
-from planner.engine.documents.build_steps.storage_connections import list_paths
-from planner.engine.documents.build_steps.storage_data import RESILIENCY, claims_disks
-from planner.engine.documents.build_steps.vm_data import shares_tpm_certificates
+from planner.engine.documents.build_steps.storage.storage_connections import list_paths
+from planner.engine.documents.build_steps.storage.storage_data import RESILIENCY, claims_disks
+from planner.engine.documents.build_steps.workload.vm_data import shares_tpm_certificates
 from planner.engine.documents.chapters.operations.disaster_procedures import disasters, quorum_loss
 from planner.engine.documents.chapters.operations.duty import Duty
 from planner.engine.documents.chapters.operations.maintenance_procedure import IMPORT, maintenance

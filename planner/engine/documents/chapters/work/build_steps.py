@@ -12,9 +12,10 @@ from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, standa
 from planner.engine.documents.acceptance.rounds import acceptance_rounds
 from planner.engine.documents.build_progress import Task, stage_progress
 from planner.engine.documents.build_steps import BUILD_LETTER, BuildStage, Step, steps
-from planner.engine.documents.build_steps.beside_cluster import built_plan
 from planner.engine.documents.build_steps.command_line import wrapped
 from planner.engine.documents.build_steps.handover import ACCEPTANCE
+from planner.engine.documents.build_steps.migration.beside_cluster import built_plan
+from planner.engine.documents.build_steps.migration.published_waves import published_stages
 from planner.engine.documents.build_steps.model import EVERY_NODE, ONE_NODE
 from planner.engine.documents.build_steps.name_lists import all_names, awaits_nodes
 from planner.engine.documents.build_steps.plan_terms import (
@@ -22,7 +23,6 @@ from planner.engine.documents.build_steps.plan_terms import (
     is_2008r2,
     is_rolling_upgrade,
 )
-from planner.engine.documents.build_steps.published_waves import published_stages
 from planner.engine.documents.build_steps.troubleshooting import remedies
 from planner.engine.documents.chapters.configuration.wiring import host_diagrams
 from planner.engine.documents.chapters.work.acceptance import acceptance_tests

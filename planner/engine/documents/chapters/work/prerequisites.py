@@ -13,9 +13,9 @@ from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.core.text.formatting import WRITE_IN, and_list
 from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.documents.build_steps.guesses import ASSUMED_NOTE, assumed_mark
+from planner.engine.documents.build_steps.networks.switch_ports import with_guest_vlans
+from planner.engine.documents.build_steps.networks.temporary_vlans import networks_by_link
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
-from planner.engine.documents.build_steps.switch_ports import with_guest_vlans
-from planner.engine.documents.build_steps.temporary_vlans import networks_by_link
 from planner.engine.documents.chapters.configuration import storage, zoning
 from planner.engine.documents.chapters.configuration.port_tables import port_tables
 from planner.engine.documents.chapters.configuration.shared_tables import (

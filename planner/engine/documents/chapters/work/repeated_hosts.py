@@ -13,7 +13,7 @@ from planner.engine.change_plan.kept_hosts.work import ReuseHost
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.documents.build_steps.handover import ACCEPTANCE
-from planner.engine.documents.build_steps.kept_hosts.servers import RELABEL
+from planner.engine.documents.build_steps.migration.kept_hosts.servers import RELABEL
 from planner.engine.documents.build_steps.model import Step
 from planner.engine.documents.build_steps.name_lists import all_names, name_pattern
 from planner.engine.documents.content.blocks import Block, Heading, Table, TableCell

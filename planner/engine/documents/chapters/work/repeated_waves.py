@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Iterator
 from itertools import groupby
 
+from planner.engine.documents.build_steps.migration.wave_steps import DOWNTIME, METHOD, ROLLBACK
 from planner.engine.documents.build_steps.model import Step
-from planner.engine.documents.build_steps.wave_steps import DOWNTIME, METHOD, ROLLBACK
 from planner.engine.documents.content.blocks import Block, Heading, Table, TableCell
 from planner.engine.documents.content.steps import StepBlock, plain_lines
 

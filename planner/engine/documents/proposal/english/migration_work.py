@@ -15,7 +15,7 @@ from planner.engine.change_plan.schedule.scheduler import needs_weekend
 from planner.engine.core.dates.working_days import FRIDAY
 from planner.engine.core.text.formatting import and_list, date, hours
 from planner.engine.core.workload.vm_origins import has_only_physical, source_servers
-from planner.engine.documents.build_steps.conversion.tools import rehearsed_waves
+from planner.engine.documents.build_steps.migration.conversion.tools import rehearsed_waves
 from planner.engine.documents.proposal.dated_work import ClusterWork, OptionWork, deadlines_of
 from planner.engine.documents.proposal.english import kept_hosts
 from planner.engine.documents.proposal.english.deadlines import describe_renewal

@@ -21,7 +21,7 @@ from planner.engine.core.text.formatting import and_list, date, format_rounded
 from planner.engine.core.text.labels import system_name, version_name
 from planner.engine.core.workload.vms import total_load
 from planner.engine.diagrams.cluster import DrawingOptions
-from planner.engine.documents.build_steps.rdma_steps import has_switched_roce
+from planner.engine.documents.build_steps.networks.rdma_steps import has_switched_roce
 from planner.engine.documents.content.blocks import Block, Bullets, Definitions, Strong, Text
 from planner.engine.documents.content.drawn import cluster_figure
 from planner.engine.documents.proposal.english.adapters import network_ports

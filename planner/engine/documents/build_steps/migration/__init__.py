@@ -1,0 +1,1 @@
+"""The steps that bring existing VMs to a new cluster."""

@@ -1,0 +1,1 @@
+"""The steps for addresses, teams, virtual switches and switch ports."""

@@ -1,0 +1,1 @@
+"""The steps that install the nodes, form the cluster and upgrade it."""

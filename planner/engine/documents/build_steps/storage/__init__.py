@@ -1,0 +1,1 @@
+"""The steps for arrays, storage connections, disks and volumes."""

@@ -1,0 +1,1 @@
+"""The steps that create, replicate and back up the VMs."""
