@@ -54,7 +54,7 @@ def word(
 
 def registers(plan: Plan, file: FilePath | None = None, *, date: Date | None = None) -> bytes:
     """Generate the build workbook (.xlsx): nodes, cables, addresses, volumes, VMs and tests."""
-    from planner.engine.documents.registers import register_workbook
+    from planner.engine.documents.build_workbook.workbook import register_workbook
 
     plan = require_plan(plan)
     return write_if_requested(register_workbook(plan, day_of(date), dates=_dates(plan, date)), file)

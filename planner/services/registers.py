@@ -2,7 +2,7 @@
 
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.client_names import same_client
-from planner.engine.documents.register_sheets import editable_registers
+from planner.engine.documents.build_workbook.sheets import editable_registers
 from planner.engine.importers.build_workbook.about_sheet import (
     Origin,
     read_label_pattern,

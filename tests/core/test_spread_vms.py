@@ -11,8 +11,8 @@ from planner.engine.as_built import compare_with_cluster, take_over
 from planner.engine.core.editing.renaming import remove_references, rename_references
 from planner.engine.core.references import references_to
 from planner.engine.core.workload.vms import split_by_volume, volumes_of
-from planner.engine.documents import vm_sheets
 from planner.engine.documents.build_steps.workload.vm_data import vm_data
+from planner.engine.documents.build_workbook import vm_sheets
 from planner.engine.importers.cluster_report import read_cluster_report
 from planner.engine.importers.vms.inventory import Inventory, SourceDisk, SourceVm
 from planner.engine.importers.vms.merge import merge_inventory

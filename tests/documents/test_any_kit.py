@@ -9,7 +9,7 @@ from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.core.dates.lifecycle import upgrade_obstacle
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
 from planner.engine.documents.build_steps.script_folder import script_folder
-from planner.engine.documents.register_sheets import editable_registers, registers
+from planner.engine.documents.build_workbook.sheets import editable_registers, registers
 from planner.engine.importers.build_workbook.entered_values import read_entered_values
 from planner.engine.importers.build_workbook.upload import NotABuildWorkbookError, UploadedSheet
 from tests.support.any_plan import BENT, INVENTED, for_any

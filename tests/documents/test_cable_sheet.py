@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.cable_sheet import cables
+from planner.engine.documents.build_workbook.cable_sheet import cables
 from tests.designs import DESIGNS
 from tests.support.builders import example
 

@@ -17,6 +17,7 @@ from planner.engine.designer.changes.planned_changes import add_node, upgrade_wi
 from planner.engine.diagrams.cluster.labels import SPEC
 from planner.engine.documents.build_plan import annex
 from planner.engine.documents.build_progress import build_state, step_progress
+from planner.engine.documents.build_workbook.workbook import register_workbook
 from planner.engine.documents.build_zip import pack
 from planner.engine.documents.content.blocks import TEXT_WIDTH_MM, Panels, Table
 from planner.engine.documents.content.document_info import Attempt
@@ -26,7 +27,6 @@ from planner.engine.documents.netbox.mapping import netbox_objects
 from planner.engine.documents.open_questions import due_questions
 from planner.engine.documents.printing import build_plan_document
 from planner.engine.documents.proposal.english.change_downtime import client_downtime
-from planner.engine.documents.registers import register_workbook
 from planner.engine.documents.word.writer import write_word
 from planner.engine.documents.work import work_stages
 from planner.engine.rules import check

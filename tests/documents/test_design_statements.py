@@ -7,7 +7,9 @@ import pytest
 from planner.engine.analysis.failures import failure_matrix
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.topic_values import guests
-from planner.engine.documents.cable_sheet import cables
+from planner.engine.documents.build_workbook.cable_sheet import cables
+from planner.engine.documents.build_workbook.network_sheets import roce_ports
+from planner.engine.documents.build_workbook.vm_sheets import vms_by_name
 from planner.engine.documents.chapters.configuration.nodes import network_tables
 from planner.engine.documents.chapters.configuration.storage import array_table
 from planner.engine.documents.chapters.configuration.vms import vms
@@ -21,12 +23,10 @@ from planner.engine.documents.chapters.reasoning.failure_summary import (
     failure_table,
 )
 from planner.engine.documents.deal.uncounted import may_also_need
-from planner.engine.documents.network_sheets import roce_ports
 from planner.engine.documents.prerequisites.assumed import assumed_statements
 from planner.engine.documents.prerequisites.directory import directory
 from planner.engine.documents.prerequisites.network import network
 from planner.engine.documents.prerequisites.storage import storage
-from planner.engine.documents.vm_sheets import vms_by_name
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of

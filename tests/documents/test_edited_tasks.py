@@ -9,8 +9,8 @@ from openpyxl import load_workbook
 
 from planner.engine.change_plan import change_plan
 from planner.engine.designer.changes.planned_changes import add_node
+from planner.engine.documents.build_workbook.workbook import register_workbook
 from planner.engine.documents.printing import build_plan_document
-from planner.engine.documents.registers import register_workbook
 from planner.engine.documents.word.writer import write_word
 from planner.engine.schema import OwnTask, TaskEdit
 from tests.change_plan.own_work import improved, with_work

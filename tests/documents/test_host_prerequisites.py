@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.documents.build_steps import steps
-from planner.engine.documents.cable_sheet import cables
+from planner.engine.documents.build_workbook.cable_sheet import cables
 from planner.engine.documents.chapters.work.prerequisites import firewall_table
 from planner.engine.documents.prerequisites import prerequisites
 from tests.documents.test_port_tables import one_row_per_port

@@ -16,6 +16,8 @@ from planner.engine.documents.build_steps.migration.conversion.procedure import 
 from planner.engine.documents.build_steps.migration.kept_hosts.esxi import empty_esxi_host
 from planner.engine.documents.build_steps.migration.move import retire_hosts
 from planner.engine.documents.build_steps.step_list import step_data
+from planner.engine.documents.build_workbook.sheets import acceptance_tests, editable_registers
+from planner.engine.documents.build_workbook.workbook import register_workbook
 from planner.engine.documents.chapters.design.approval import erasure_warning
 from planner.engine.documents.chapters.design.cover import cover
 from planner.engine.documents.chapters.design.overview import summary_chapter
@@ -27,8 +29,6 @@ from planner.engine.documents.chapters.work.prerequisites import team_sheets
 from planner.engine.documents.chapters.work.team_turns import turn_checklist, turn_warning
 from planner.engine.documents.content.blocks import Figure
 from planner.engine.documents.host_turns import host_turns
-from planner.engine.documents.register_sheets import acceptance_tests, editable_registers
-from planner.engine.documents.registers import register_workbook
 from planner.engine.importers.build_workbook.entered_values import read_entered_values
 from planner.engine.importers.build_workbook.upload import read_workbook
 from planner.engine.rules import check

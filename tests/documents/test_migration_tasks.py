@@ -11,9 +11,9 @@ import pytest
 from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
 from planner.engine.core.running.baseline import start_change
 from planner.engine.core.text.formatting import date
+from planner.engine.documents.build_workbook.sheets import build_steps
 from planner.engine.documents.build_zip import pack
 from planner.engine.documents.printing import build_plan_document
-from planner.engine.documents.register_sheets import build_steps
 from planner.engine.schema import MaintenanceWindow, OldHost, OwnStep, OwnTask, TaskEdit
 from tests.change_plan.migrations import migration, servers, vm, with_work
 from tests.documents.build_steps.plans import by_key

@@ -12,9 +12,9 @@ from planner.engine.documents.build_progress import TaskIndex, all_tasks
 from planner.engine.documents.build_steps.command_line import wrapped
 from planner.engine.documents.build_steps.script_folder import script_folder
 from planner.engine.documents.build_steps.step_list import step_data
+from planner.engine.documents.build_workbook.workbook import register_workbook
 from planner.engine.documents.content.steps import Caution, Commands
 from planner.engine.documents.printing import build_plan_document
-from planner.engine.documents.registers import register_workbook
 from planner.engine.documents.word.writer import write_word
 from planner.engine.documents.work import work_stages
 from planner.engine.schema import OwnStep, OwnWork, StepNote

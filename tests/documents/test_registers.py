@@ -8,8 +8,8 @@ import openpyxl
 import pytest
 from hypothesis import example, given, settings, strategies as st
 
-from planner.engine.documents.cable_sheet import cables
-from planner.engine.documents.registers import register_workbook
+from planner.engine.documents.build_workbook.cable_sheet import cables
+from planner.engine.documents.build_workbook.workbook import register_workbook
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.plan_json import loads
 from planner.engine.schema.fields import printable_text

@@ -7,7 +7,7 @@ from planner.engine.core.hardware.traffic_classes import traffic_classes, traffi
 from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.build_steps.networks.network_atc import intent_data
 from planner.engine.documents.build_steps.nodes.node_data import node_data
-from planner.engine.documents.network_sheets import roce_ports
+from planner.engine.documents.build_workbook.network_sheets import roce_ports
 from planner.engine.documents.prerequisites import prerequisites
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support.builders import example

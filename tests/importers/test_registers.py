@@ -8,8 +8,8 @@ import pytest
 
 from planner.engine.comparison import changes
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.register_sheets import editable_registers
-from planner.engine.documents.registers import register_workbook
+from planner.engine.documents.build_workbook.sheets import editable_registers
+from planner.engine.documents.build_workbook.workbook import register_workbook
 from planner.engine.importers.build_workbook.about_sheet import (
     Origin,
     read_label_pattern,

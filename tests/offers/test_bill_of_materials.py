@@ -3,7 +3,7 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.documents.cable_sheet import cables
+from planner.engine.documents.build_workbook.cable_sheet import cables
 from planner.engine.documents.deal.uncounted import may_also_need
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.clusters import plan_of_clusters

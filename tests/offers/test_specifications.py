@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.core.paths import map_parts, with_value
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.cable_sheet import cables
+from planner.engine.documents.build_workbook.cable_sheet import cables
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.materials import OWNED
 from planner.engine.offers.purchases import purchases, with_cables_combined

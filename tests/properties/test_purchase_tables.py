@@ -6,11 +6,11 @@ import pytest
 
 from planner.engine import plan_json
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.documents.build_workbook.sheets import materials
 from planner.engine.documents.chapters.design.bill_of_materials import WITHOUT_ADVICE
 from planner.engine.documents.chapters.design.overview import advise, compared_advice
 from planner.engine.documents.content.blocks import Table, Text
 from planner.engine.documents.printing import build_plan_document
-from planner.engine.documents.register_sheets import materials
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.purchases import purchases, with_cables_combined
 from tests.documents.conftest import INFO

@@ -19,8 +19,8 @@ from django.utils import timezone
 
 from planner import models
 from planner.engine import plan_json, schema
+from planner.engine.documents.build_workbook.workbook import register_workbook
 from planner.engine.documents.proposal.english.publishing import offer_to_publish
-from planner.engine.documents.registers import register_workbook
 from planner.engine.offers import offer_json
 from planner.models import Guest, Membership, Plan as PlanRow, Project, Role, Team
 from planner.services import comments

@@ -7,10 +7,10 @@ from planner.engine import plan_json
 from planner.engine.change_plan import dated_tasks
 from planner.engine.core.plan import Plan
 from planner.engine.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.build_workbook.workbook import register_workbook
 from planner.engine.documents.chapters.design.cover import NOT_CHOSEN
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.pdf.process import Printer
-from planner.engine.documents.registers import register_workbook
 from planner.engine.documents.wave_folder import wave_folder
 from planner.engine.vmware.wave_workbook import wave_workbook
 

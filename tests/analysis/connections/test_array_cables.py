@@ -4,7 +4,7 @@ import pytest
 
 from planner.engine.analysis.connections.direct_cables import direct_partners
 from planner.engine.analysis.connections.storage_paths import paths
-from planner.engine.documents.cable_sheet import cables
+from planner.engine.documents.build_workbook.cable_sheet import cables
 from planner.engine.rules.checks.storage.array_ports import too_many_cables
 from planner.engine.schema import ArrayPort
 from tests.support.builders import (

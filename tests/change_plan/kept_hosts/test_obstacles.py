@@ -11,9 +11,9 @@ from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.change_plan.schedule.deadlines import missed_deadlines
 from planner.engine.core.paths import with_value
-from planner.engine.documents import register_sheets
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.script_folder import script_folder
+from planner.engine.documents.build_workbook import sheets
 from planner.engine.schema import DomainController, RecoveryGroup, Storage, Witness
 from tests.change_plan.migrations import vm
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
@@ -186,7 +186,7 @@ def test_refused_plan_gives_its_reason_and_erases_nothing(case):
     assert build_obstacle(plan) == reason
     assert change_plan(plan).tasks == steps(plan) == ()
     assert len(script_folder(plan)) == 2  # the README and the script that only reports
-    (notice,) = register_sheets.build_steps(plan, dates=None).rows
+    (notice,) = sheets.build_steps(plan, dates=None).rows
     assert notice[1].value == reason
 
 

@@ -10,7 +10,6 @@ import pytest
 from lxml import html
 
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents import register_sheets
 from planner.engine.documents.acceptance.conditions import needs_storage_maintenance_mode
 from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.acceptance.test_cases import choose_failover_tests
@@ -20,6 +19,7 @@ from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.command_line import command
 from planner.engine.documents.build_steps.networks.address_commands import address_variable
 from planner.engine.documents.build_steps.repetition import per_node
+from planner.engine.documents.build_workbook import sheets
 from planner.engine.documents.chapters.configuration.values import values
 from planner.engine.documents.chapters.configuration.vms import vms
 from planner.engine.documents.chapters.configuration.wiring import cabling
@@ -355,7 +355,7 @@ def test_build_does_not_ask_for_the_dns_servers_again():
 
 
 def test_workbook_has_the_command_of_a_test():
-    rows = register_sheets.acceptance_tests(default_plan()).rows
+    rows = sheets.acceptance_tests(default_plan()).rows
 
     assert "Cluster-Aware Updating. Run Set-CauClusterRole -UpdateNow -Force." in str(rows)
 

@@ -6,8 +6,8 @@ import pytest
 
 from planner.engine.documents.build_steps.script_files import script_text
 from planner.engine.documents.build_steps.storage.storage_data import mpio_data
+from planner.engine.documents.build_workbook.vm_sheets import vms
 from planner.engine.documents.chapters.operations.operation import duties
-from planner.engine.documents.vm_sheets import vms
 from planner.engine.schema import Vm
 from tests.documents.build_steps.plans import by_key, of_version, read, remedy
 from tests.documents.corpus import for_every_plan, plan_named

@@ -9,7 +9,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
-from planner.engine.documents.registers import register_workbook
+from planner.engine.documents.build_workbook.workbook import register_workbook
 from planner.engine.schema import Client
 from planner.services.api_tokens import create_token
 from planner.services.clients.client_periods import confirm_same_client

@@ -5,7 +5,7 @@ import pytest
 from planner.engine.analysis.failures import parse_components, simulate_failure
 from planner.engine.diagrams.ethernet import ethernet_topology
 from planner.engine.documents.build_steps.script_folder import script_folder
-from planner.engine.documents.cable_sheet import cables
+from planner.engine.documents.build_workbook.cable_sheet import cables
 from planner.engine.documents.netbox.files import netbox_files
 from planner.engine.plan_json import document, dumps, fingerprint
 from planner.engine.schema import Cable

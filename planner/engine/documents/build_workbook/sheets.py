@@ -24,14 +24,14 @@ from planner.engine.documents.build_steps.migration.beside_cluster import (
 )
 from planner.engine.documents.build_steps.model import Step
 from planner.engine.documents.build_steps.storage.storage_data import is_presented
-from planner.engine.documents.cable_sheet import cables
+from planner.engine.documents.build_workbook.cable_sheet import cables
+from planner.engine.documents.build_workbook.network_sheets import network_sheets
+from planner.engine.documents.build_workbook.turn_column import with_turn_column
+from planner.engine.documents.build_workbook.vm_sheets import vm_sheets
 from planner.engine.documents.content.sold import Sold
 from planner.engine.documents.content.steps import plain_lines
 from planner.engine.documents.deal import deal
 from planner.engine.documents.deal.uncounted import may_also_need
-from planner.engine.documents.network_sheets import network_sheets
-from planner.engine.documents.turn_column import with_turn_column
-from planner.engine.documents.vm_sheets import vm_sheets
 from planner.engine.documents.work import work_stages
 from planner.engine.importers.build_workbook.layout import Cell, SheetLayout, cells_to_fill
 from planner.engine.offers.materials import Material

@@ -11,10 +11,10 @@ from planner.engine.core.hardware.traffic_classes import TrafficClasses, roce_ni
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
 from planner.engine.core.text.name_ranges import name_ranges, natural_sorted
+from planner.engine.documents.build_workbook.turn_column import with_turn_column
 from planner.engine.documents.prerequisites.network import ROCE_SHEET
 from planner.engine.documents.prerequisites.openings import openings
 from planner.engine.documents.prerequisites.switch_links import carries_roce
-from planner.engine.documents.turn_column import with_turn_column
 from planner.engine.importers.build_workbook.layout import Cell, SheetLayout
 from planner.engine.rules.queries.network import roce_file_server_ports
 

@@ -17,10 +17,10 @@ from planner.engine.core.paths import names_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.core.text.formatting import and_list
+from planner.engine.documents.build_workbook.sheets import BOX, BOXES, registers
 from planner.engine.documents.confirmed_values import has_assumed_values
 from planner.engine.documents.content.sold import Sold
 from planner.engine.documents.excel import BASE_STYLE, EDITABLE_STYLE, MAX_HEIGHT
-from planner.engine.documents.register_sheets import BOX, BOXES, registers
 from planner.engine.importers.build_workbook.about_sheet import (
     ABOUT,
     CLIENT,

@@ -1,0 +1,1 @@
+"""The build workbook, an Excel file that engineers fill in on site."""
