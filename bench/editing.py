@@ -183,8 +183,8 @@ def faults_of_edits(edits: Iterable[Edit]) -> Iterator[str]:
     The problems are a corrupt plan, a broken chain of revisions, and a lost or duplicated edit.
     """
     from planner.models import Plan as PlanRow
-    from planner.services.audit_verification import first_broken_revision
     from planner.services.backup.integrity_check import find_integrity_problems
+    from planner.services.teams.audit_verification import first_broken_revision
 
     yield from find_integrity_problems()
     by_plan: dict[UUID, list[Edit]] = {}

@@ -52,8 +52,8 @@ def import_file(pages: Pages, answers: dict, name: str, vms: int) -> tuple[str, 
     from django.core.files.uploadedfile import SimpleUploadedFile
 
     from planner.models import VmImport
+    from planner.services.background.worker import run_batch
     from planner.services.plans.saving import create_plan
-    from planner.services.worker import run_batch
     from tests.support.pages import form_data
 
     content = vm_list(vms) if name.endswith(".csv") else build_rvtools_workbook(vms, small=True)

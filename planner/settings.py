@@ -131,7 +131,7 @@ _mail = env_mail("EMAIL_URL")
 MAIL_LEAVES = bool(_mail.host)
 MAIL_IS_DROPPED = bool(PUBLIC_URL) and not MAIL_LEAVES
 MAILERS: dict[str, dict[str, object]] = {
-    "default": {"BACKEND": "planner.services.mail.PrintingBackend"}
+    "default": {"BACKEND": "planner.services.background.mail.PrintingBackend"}
 }
 if MAIL_LEAVES:
     MAILERS["default"] = {
@@ -327,7 +327,7 @@ LOGGING = {
     "root": {"handlers": ["console"], "level": "WARNING"},
     "loggers": {
         "django.server": {"handlers": ["console"], "level": "INFO", "propagate": False},
-        "planner.services.sign_ins": {"level": "INFO"},
+        "planner.services.accounts.sign_ins": {"level": "INFO"},
         "clusterwright.access": {
             "level": "INFO" if env_bool("ACCESS_LOG", default=False) else "WARNING"
         },

@@ -15,9 +15,9 @@ from django.test import Client
 import clusterwright
 from bench.features import entries
 from bench.features.jobs import Job
-from planner.services.api_tokens import create_token
-from planner.services.jobs import register_worker
-from planner.services.worker import Worker, run_batch
+from planner.services.accounts.api_tokens import create_token
+from planner.services.background.jobs import register_worker
+from planner.services.background.worker import Worker, run_batch
 from planner.web.navigation import areas_of
 
 QUOTE_ROWS = 500

@@ -17,7 +17,7 @@ from django.views.decorators.http import require_safe
 
 from planner.engine.sizing.plan_limits import fits_print_view
 from planner.models import Document, Export, OfferDocument, Plan as PlanRow
-from planner.services import jobs
+from planner.services.background import jobs
 from planner.services.clients.client_change import since_client_change
 from planner.services.documents import exports
 from planner.web.document_response import document_name, document_response

@@ -11,7 +11,7 @@ from django.http import HttpResponse
 from django.urls import reverse
 
 from planner.models import Plan as PlanRow, Role, Team
-from planner.services.accounts import invitation_mark
+from planner.services.accounts.users import invitation_mark
 from planner.services.teams import teams
 from planner.services.teams.teams import ROLE_WORDS
 from planner.web.http import PageRequest, public_url

@@ -9,8 +9,8 @@ from django.urls import reverse
 from planner.engine.core.text import quantities
 from planner.engine.core.text.formatting import pluralize
 from planner.models import QuestionLink, ShareLink
-from planner.services import sharing
 from planner.services.dates import date_text
+from planner.services.links import sharing
 from planner.web.forms.quantity_fields import WholeQuantityField
 from planner.web.http import PageRequest, public_url
 

@@ -6,7 +6,7 @@ from collections import Counter
 from django.test import Client
 
 from planner.models import Membership, Plan as PlanRow, User as Account
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.plans.saving import create_plan
 from planner.services.teams.teams import create_team
 from tests.access.model import WRITERS, Invitation, Model, Owned

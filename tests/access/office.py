@@ -8,8 +8,8 @@ from django.urls import reverse
 from lxml import html
 
 from planner.models import Guest, Membership, Plan as PlanRow, ShareLink, Webhook
+from planner.services.links.sharing import link_token
 from planner.services.plans.saving import save_plan
-from planner.services.sharing import link_token
 from planner.web.sharing.forms import NEWEST
 from tests.web.wizard.pages import browser_of, text_of
 

@@ -16,11 +16,11 @@ from planner.engine.documents.build_zip import build_zip
 from planner.engine.importers.plan_pdf import plan_from_pdf
 from planner.engine.schema import AcceptedFinding, Client
 from planner.models import Guest, LibraryEntry, Plan as PlanRow, Role, SectionDocument
-from planner.services import sharing
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.clients import clients, retention
 from planner.services.clients.client_choice import ClientChange
 from planner.services.documents.metadata import draft_info
+from planner.services.links import sharing
 from planner.services.offers.options import add_option, save_as_option
 from planner.services.plans.revisions import revision_text
 from planner.services.plans.split import split_plan

@@ -19,18 +19,19 @@ from planner.engine import plan_json
 from planner.engine.offers.schema import Offer
 from planner.engine.schema import Client
 from planner.models import ClientRetention, Guest, Invitation, Plan as PlanRow, Revision
-from planner.services import comments, sharing
-from planner.services.api_tokens import create_token
-from planner.services.audit_verification import first_broken_revision
+from planner.services import comments
+from planner.services.accounts.api_tokens import create_token
 from planner.services.clients.client_change import former_clients
 from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.clients import client_named
 from planner.services.clients.retention import erase_client
+from planner.services.links import sharing
 from planner.services.offers.storing import create_offer, current_offer
 from planner.services.plans.revisions import revision_text
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan, visible_releases
+from planner.services.teams.audit_verification import first_broken_revision
 from tests.access.test_client_isolation import as_archive
 from tests.support.pages import form_data
 from tests.support.projects import a_bare_project, accept, current_status, plans_of, release

@@ -12,14 +12,16 @@ from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import Client
 from planner.engine.validation.report_files.reader import report_from_file
 from planner.models import Action, Guest, Plan as PlanRow, Role
-from planner.services import approval, build_records, cluster_reports, moves, validation
+from planner.services import approval
+from planner.services.build import build_records, cluster_reports, validation
 from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.client_periods import confirm_same_client
-from planner.services.import_vms import imported_vms
 from planner.services.permissions import authorize
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
+from planner.services.workload import moves
+from planner.services.workload.import_vms import imported_vms
 from planner.web.plan_access import may_see_revision
 from tests.services.test_validation_files import DATA, REPORT
 from tests.support.cluster_reports import report_bytes

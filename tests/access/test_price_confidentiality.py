@@ -7,7 +7,7 @@ import pytest
 from planner.engine import plan_json
 from planner.engine.offers.schema import Price
 from planner.models import LibraryEntry, Plan as PlanRow
-from planner.services.offer_defaults import new_offer
+from planner.services.offers.offer_defaults import new_offer
 from planner.services.offers.options import first_option
 from planner.services.offers.storing import create_offer, current_offer
 from planner.services.plans.copying import duplicate_plan

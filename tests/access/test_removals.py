@@ -7,7 +7,9 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.models import Action, ApiToken, Plan as PlanRow, Webhook, WebhookDelivery
-from planner.services import accounts, sharing, worker
+from planner.services.accounts import users
+from planner.services.background import worker
+from planner.services.links import sharing
 from planner.services.plans.saving import create_plan
 from planner.services.teams.teams import create_team
 from tests.access.office import WEBHOOK_HOST, User, is_announced, works
@@ -165,8 +167,8 @@ def test_links_and_webhooks_stay_suspended_when_an_account_is_readmitted(row, te
     owner.change_role(editor, "owner", team=team)
     link, webhook = editor.create_link(row), editor.add_webhook(team)
 
-    accounts.suspend(editor.account)
-    accounts.readmit(editor.account)
+    users.suspend(editor.account)
+    users.readmit(editor.account)
 
     assert (works(link), is_announced(webhook, row, owner)) == (False, False)
 

@@ -13,7 +13,7 @@ from django.urls import reverse
 from planner.engine import plan_json
 from planner.engine.schema import Client, Requirement
 from planner.models import Guest, Membership, Plan as PlanRow
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.offers.storing import current_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot

@@ -13,7 +13,7 @@ from django.urls import reverse
 from planner.engine import plan_json
 from planner.engine.analysis.placement.model import instance_names
 from planner.engine.documents.printing import build_plan_document
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.documents.production import revision_content
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer

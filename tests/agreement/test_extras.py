@@ -12,7 +12,7 @@ from planner.engine.documents.proposal.failure_lines import assumes_power_feeds
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.margin import cost_key
 from planner.models import ClientReply, Plan as PlanRow
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.offers.options import add_option
 from planner.web.wizard.workload import Row
 from tests.agreement import documents, pages

@@ -8,7 +8,7 @@ import pytest
 
 from planner.engine.designer.answering import derive
 from planner.models import Plan as PlanRow
-from planner.services import worker
+from planner.services.background import worker
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, sign_in, violations
 from tests.browser.walk import open_stage, press

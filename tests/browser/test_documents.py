@@ -8,7 +8,7 @@ from django.urls import reverse
 from playwright.sync_api import expect
 
 from planner.models import Export
-from planner.services import jobs
+from planner.services.background import jobs
 from planner.services.documents import exports
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, in_both_modes, sign_in, violations

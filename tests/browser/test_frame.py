@@ -9,7 +9,7 @@ from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.optional_chapters import CHAPTERS
 from planner.engine.schema import ClosedDates
-from planner.services import worker
+from planner.services.background import worker
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import sign_in
 from tests.browser.walk import press

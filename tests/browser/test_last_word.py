@@ -11,7 +11,7 @@ from django.utils import timezone
 from playwright.sync_api import expect
 
 from planner.engine.recommendation import recommend
-from planner.services import worker
+from planner.services.background import worker
 from planner.services.plans.today import create_project
 from tests.browser.conftest import sign_in
 from tests.browser.walk import tab_to

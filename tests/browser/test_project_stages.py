@@ -16,7 +16,7 @@ from bench.entry import (
     send,
     two_options,
 )
-from planner.services import worker
+from planner.services.background import worker
 from tests.browser.conftest import barriers, sign_in
 from tests.browser.walk import open_stage, press
 from tests.services.test_validation_files import DATA

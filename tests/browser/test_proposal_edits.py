@@ -7,7 +7,7 @@ import pytest
 from django.test import Client
 
 from planner.engine.documents.pdf.process import Printer
-from planner.services import worker
+from planner.services.background import worker
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, sign_in
 from tests.browser.walk import press

@@ -6,7 +6,7 @@ They cover creating a link, answering the questions, and applying the answers to
 import pytest
 
 from planner.models import Question
-from planner.services import client_questions
+from planner.services.links import client_questions
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import sign_in, violations

@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
-from planner.services import worker
+from planner.services.background import worker
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import sign_in
 from tests.browser.walk import tab_to

@@ -6,8 +6,9 @@ from playwright.sync_api import expect
 from planner.engine.core.editing.plan_templates import remove_client
 from planner.engine.core.hardware.components import model_of
 from planner.models import Comment, LibraryEntry
-from planner.services import comments, library
+from planner.services import comments
 from planner.services.plans.saving import create_plan
+from planner.services.teams import library
 from tests.browser.conftest import barriers, sign_in
 from tests.support.builders import example
 

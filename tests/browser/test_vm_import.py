@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import expect
 
+from planner.services.background.worker import run_batch
 from planner.services.plans.saving import create_plan
-from planner.services.worker import run_batch
 from tests.browser.conftest import sign_in, violations
 from tests.browser.walk import press
 from tests.support.builders import a_plan
@@ -64,7 +64,7 @@ def test_vm_import_pages_are_accessible(scripted, team, alice):
 
 @pytest.mark.parametrize("page", ["script", "no script"], indirect=True)
 def test_long_list_with_unknown_headers_is_imported(page, team, alice, monkeypatch):
-    monkeypatch.setattr("planner.services.vm_uploads.MAX_BYTES_AT_ONCE", 0)
+    monkeypatch.setattr("planner.services.workload.vm_uploads.MAX_BYTES_AT_ONCE", 0)
     row = create_plan(team=team, plan=a_plan(), by=alice)
     sign_in(page, "alice@example.org")
     page.goto(f"/plans/{row.code}/requirements/import-vms/")

@@ -8,8 +8,8 @@ import pytest
 from planner import cli
 from planner.engine.rules import check
 from planner.models import ApiToken, Plan as PlanRow
-from planner.services import jobs
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
+from planner.services.background import jobs
 from planner.services.documents import exports
 from planner.services.plans.saving import create_plan
 from tests.support.builders import EXAMPLES, example

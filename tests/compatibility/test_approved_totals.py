@@ -8,7 +8,8 @@ from django.urls import reverse
 from planner.engine.offers.prices import all_totals, total
 from planner.engine.offers.schema import Offer, Price
 from planner.models import Membership, Release, Review, User
-from planner.services import approval, worker
+from planner.services import approval
+from planner.services.background import worker
 from planner.services.offers.released import released_offer
 from tests.support.pages import form_data
 from tests.support.projects import a_running_project, with_node

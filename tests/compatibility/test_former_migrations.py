@@ -26,7 +26,6 @@ from planner.engine.offers.schedule import calendar
 from planner.engine.schema import Application, MaintenanceWindow, MigrationChoices
 from planner.models import Plan as PlanRow, Revision, User
 from planner.services.documents.production import revision_content
-from planner.services.moves import change_settings, stored_move
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option
 from planner.services.offers.released import released_offer
@@ -38,7 +37,8 @@ from planner.services.plans.searchable import write_searchable
 from planner.services.plans.stored_plan import plan_with
 from planner.services.plans.undo import restore_plan, restore_revision, revision_like, undo_save
 from planner.services.plans.verdicts import report_of
-from planner.services.project_dates import project_dates
+from planner.services.projects.project_dates import project_dates
+from planner.services.workload.moves import change_settings, stored_move
 from tests.second_week.person import Person
 from tests.support.progress import open_progress
 from tests.support.projects import release, reloaded

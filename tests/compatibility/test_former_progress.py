@@ -18,7 +18,7 @@ from planner.engine.documents.chapters.work.build_record import build_record
 from planner.engine.documents.content.document_info import Attempt
 from planner.engine.former_wording.released_titles import key_of_released_title
 from planner.engine.importers.build_record import read_record
-from planner.services import build_records
+from planner.services.build import build_records
 from planner.services.plans.saving import create_plan
 from tests.build.kits import KITS
 from tests.compatibility.former_wording import former

@@ -18,7 +18,7 @@ from planner.engine.offers.schema import Goal, Offer, Phase, Piece
 from planner.engine.offers.stored_texts import CLAUSES, with_current_wording
 from planner.engine.vmware.costs import ITEMS
 from planner.engine.vmware.team_prices import find_listed_cost
-from planner.services.offer_defaults import find_list_price, new_offer
+from planner.services.offers.offer_defaults import find_list_price, new_offer
 from planner.services.offers.storing import create_offer
 from planner.services.offers.work_estimates import comparable_job
 from planner.services.plans.saving import create_plan

@@ -9,7 +9,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from planner.engine.schema import Client
 from planner.models import Plan as PlanRow
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.plans.saving import save_plan
 from tests.support.projects import a_bare_project, plans_of
 

@@ -3,7 +3,7 @@
 from planner.engine.analysis.spare_lun import is_usual_omission
 from planner.engine.core.workload.host_devices import local_disk_device, local_drives
 from planner.models import ClientReply
-from planner.services.acceptance_answers import not_confirmed
+from planner.services.links.acceptance_answers import not_confirmed
 from planner.services.plans.summaries import undo_summary
 
 

@@ -9,7 +9,7 @@ from django.utils import timezone
 from planner.engine.core.paths import with_value
 from planner.models import Order, Project
 from planner.services.clients.client_choice import ClientChange
-from planner.services.proposal_links import versions_of
+from planner.services.links.proposal_links import versions_of
 from tests.orders.deal import Deal, assessment, change, two_options
 from tests.support.jobs import complete_steps
 from tests.support.migrating import migrate
@@ -53,7 +53,7 @@ def outcome(deal):
 @pytest.mark.usefixtures("stub_proposal_pdf")
 def test_upgrade_records_each_kind_of_order(team, alice, monkeypatch, settings):
     settings.MIGRATION_MODULES = {}
-    monkeypatch.setattr("planner.services.worker.print_next_answer", lambda: False)
+    monkeypatch.setattr("planner.services.background.worker.print_next_answer", lambda: False)
     names = [
         "declined",
         "withdrawn",

@@ -34,10 +34,10 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.stages.storage import storage_types
 from planner.engine.designer.stages.vms import vm_row
 from planner.models import Plan as PlanRow, Project
-from planner.services.import_vms import save_import
 from planner.services.plans.designing import held_back
 from planner.services.plans.saving import create_plan, save_derived_plan, save_edit, save_plan
 from planner.services.plans.undo import undo_save
+from planner.services.workload.import_vms import save_import
 from planner.web.grid.list_actions import with_copies
 from planner.web.grid.lists import NODES
 from planner.web.wizard.design_changes import describe_design

@@ -17,12 +17,12 @@ from planner.engine.documents.pdf.missing_characters import (
 )
 from planner.engine.documents.pdf.typesetter import Typesetter
 from planner.models import Export
-from planner.services import jobs
+from planner.services.background import jobs
+from planner.services.background.worker import Worker
 from planner.services.documents import exports, production
 from planner.services.documents.exports import ExportOptions
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
-from planner.services.worker import Worker
 from tests.documents.test_content import a_document
 from tests.support.builders import a_plan
 
@@ -105,7 +105,7 @@ def test_worker_stores_missing_character_warning_with_document(row, alice, monke
 def test_worker_restart_discards_draft_pdfs_that_have_characters_missing_from_fonts(
     row, alice, monkeypatch
 ):
-    monkeypatch.setattr("planner.services.worker.close_old_connections", lambda: None)
+    monkeypatch.setattr("planner.services.background.worker.close_old_connections", lambda: None)
     release = release_plan(row=row, by=alice, status="construction")
     stored = {}
     for name, options, missing in (

@@ -20,7 +20,7 @@ from planner.engine.offers.prices import (
     vat,
     with_tax,
 )
-from planner.services.offer_defaults import new_offer
+from planner.services.offers.offer_defaults import new_offer
 from tests.documents.proposal.reading import sheet
 from tests.support.offers import TODAY, offer_for
 

@@ -18,12 +18,12 @@ from planner.engine.offers import offer_json
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Price
 from planner.models import Plan as PlanRow, Release
+from planner.services.background.worker import run_batch
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import options_of, plan_for_offer, save_as_option
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project, plan_change
-from planner.services.worker import run_batch
 from planner.web.proposal.send_page import Proposal
 from tests.second_week.person import Person
 from tests.second_week.projects import small_cluster

@@ -12,9 +12,9 @@ from planner.engine.offers.schedule import calendar
 from planner.engine.offers.schema import Option
 from planner.models import Order, ShareLink
 from planner.services.approval import request_review
+from planner.services.links.proposal_links import ensure_client_link, versions_of
 from planner.services.offers.released import told_offer
 from planner.services.plans.today import plan_change
-from planner.services.proposal_links import ensure_client_link, versions_of
 from planner.web.sharing.replies import WITHDRAWN
 from tests.orders.deal import Deal, assessment, change, with_memory
 from tests.support.projects import current_status, save

@@ -14,7 +14,7 @@ from planner.services.offers.approved_totals import draft_approvals, explain_lap
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.today import create_project
-from planner.services.prices import list_digest, price_list, save_price_list
+from planner.services.teams.prices import list_digest, price_list, save_price_list
 from tests.orders.deal import Deal
 from tests.second_week.projects import from_vmware
 from tests.support.pages import form_data

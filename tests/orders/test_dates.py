@@ -12,10 +12,10 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import date
 from planner.engine.offers import offer_json
 from planner.engine.offers.schedule import calendar
-from planner.services.done_tasks import done_tasks
+from planner.services.build.done_tasks import done_tasks
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.today import create_project
-from planner.services.project_schedule import project_schedule
+from planner.services.projects.project_schedule import project_schedule
 from tests.orders.deal import Deal
 from tests.second_week.projects import from_vmware
 from tests.support.jobs import complete_steps

@@ -10,12 +10,12 @@ from django.db import connection, transaction
 
 from planner.engine.offers import offer_json
 from planner.models import Order, Plan as PlanRow
-from planner.services.client_replies import NewReply, ReplyError, save_reply
+from planner.services.links.client_replies import NewReply, ReplyError, save_reply
+from planner.services.links.proposal_links import versions_of
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.projects.orders import OrderError
 from planner.services.projects.stages import enter_stage
-from planner.services.proposal_links import versions_of
 from planner.services.releases import NotReleasedError, release_proposal, withdraw_release
 from tests.services.test_project_locks import wait_until_blocked
 

@@ -7,7 +7,7 @@ from django.urls import reverse
 from planner.engine.core.text.formatting import date
 from planner.engine.offers import offer_json
 from planner.engine.offers.schedule import calendar
-from planner.services.mail import deliver_waiting
+from planner.services.background.mail import deliver_waiting
 from planner.services.offers.storing import current_offer, read_offer
 from tests.orders.deal import UPS, design, whole
 from tests.support.jobs import client_link, editing_guest, open_link, open_page

@@ -13,7 +13,7 @@ from django.utils import timezone
 
 from planner.env import env_bucket
 from planner.models import Export
-from planner.services import jobs
+from planner.services.background import jobs
 from planner.services.documents import bucket_storage, exports
 from planner.services.documents.bucket_storage import Bucket
 from planner.services.outages import StorageUnavailableError

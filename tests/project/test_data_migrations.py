@@ -19,7 +19,7 @@ from planner.models import (
     SectionDocument,
     Storage,
 )
-from planner.services.build_records import mark_tasks_complete
+from planner.services.build.build_records import mark_tasks_complete
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan
 from planner.services.teams.teams import create_team

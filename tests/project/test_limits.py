@@ -5,8 +5,9 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner import models
-from planner.services import accounts, sharing
-from planner.services.api_tokens import create_token
+from planner.services.accounts import users
+from planner.services.accounts.api_tokens import create_token
+from planner.services.links import sharing
 from planner.services.plans.saving import create_plan
 from planner.services.teams import members, teams
 from tests.support.builders import a_plan
@@ -38,13 +39,13 @@ def test_413_page_states_upload_size_limit(client, settings):
 
 def test_correct_setup_code_works_after_many_wrong_attempts(settings, tmp_path):
     settings.VAR_DIR = tmp_path
-    code = accounts.new_setup_code()
+    code = users.new_setup_code()
     person = {"email": "a@example.org", "name": "A", "password": "a sturdy fence 42"}
     for _ in range(9):
-        with pytest.raises(accounts.AccountError):
-            accounts.set_up(code="AAAA", **person)
+        with pytest.raises(users.AccountError):
+            users.set_up(code="AAAA", **person)
 
-    accounts.set_up(code=code, **person)
+    users.set_up(code=code, **person)
 
     assert models.User.objects.get().email == "a@example.org"
 

@@ -18,13 +18,13 @@ from planner.engine.offers import offer_json
 from planner.engine.offers.schema import Offer as Document, Option
 from planner.engine.schema import Client
 from planner.models import Guest, Offer, Plan as PlanRow
-from planner.services.audit_verification import first_broken_revision
 from planner.services.backup.integrity_check import find_integrity_problems
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.recycle_bin import move_to_recycle_bin
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
+from planner.services.teams.audit_verification import first_broken_revision
 from planner.services.teams.teams import create_team
 from tests.support import migrating
 from tests.support.builders import a_nic, a_node, a_plan

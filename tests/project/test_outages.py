@@ -17,8 +17,8 @@ from psycopg import OperationalError, errors
 
 from planner.models import Plan as PlanRow, SectionDocument
 from planner.services import outages
+from planner.services.background.worker import Worker
 from planner.services.plans.saving import create_plan
-from planner.services.worker import Worker
 from planner.web.accounts.session_limits import SAVE_INTERVAL_S, TIMES_KEY
 from tests.conftest import PASSWORD
 from tests.support import world

@@ -9,7 +9,7 @@ from django.test import Client
 from django.urls import reverse
 
 from planner.env import env_secret
-from planner.services.comment_notifications import absolute_url
+from planner.services.background.comment_notifications import absolute_url
 
 FILE = Path(__file__).resolve().parent.parent.parent / "planner" / "settings.py"
 READ = ("ALLOWED_HOSTS", "PORT", "PUBLIC_URL")

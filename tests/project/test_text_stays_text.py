@@ -43,7 +43,7 @@ from planner.engine.schema import Client
 from planner.engine.schema.fields import one_line, printable_text
 from planner.engine.vmware.task_calendar import task_calendar
 from planner.paths import PACKAGE
-from planner.services import mail
+from planner.services.background import mail
 from planner.services.plans.saving import create_plan
 from planner.web.design.failure_chart import Drawing
 from planner.web.http import file_headers

@@ -10,7 +10,7 @@ from django.db.migrations.recorder import MigrationRecorder
 from django.utils import timezone
 
 from planner.models import ApiToken
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan
 from tests.support.migrating import migrate

@@ -26,7 +26,7 @@ from planner.engine.offers.pieces import owned_pieces, priced_quantities
 from planner.engine.offers.purchases import purchases
 from planner.engine.recommendation import recommend
 from planner.models import Plan as PlanRow, User
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.plans.saving import save_with_others
 from planner.services.plans.today import create_project
 from tests.documents.proposal.test_promises import INFO

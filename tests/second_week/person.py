@@ -5,7 +5,7 @@ from typing import NamedTuple
 from django.contrib import messages
 from lxml import html
 
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from tests.web.wizard.pages import browser_of
 
 

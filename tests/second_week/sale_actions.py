@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from planner.engine.documents.proposal import change_days
 from planner.models import Export, OfferDocument, Release
-from planner.services import worker
+from planner.services.background import worker
 from planner.services.offers.documents import RELEASE
 from planner.services.offers.released import released_offer
 from tests.support import projects

@@ -2,7 +2,7 @@
 
 from django.utils import timezone
 
-from planner.services.vm_uploads import hold_inventory
+from planner.services.workload.vm_uploads import hold_inventory
 from tests.second_week.person import main_form
 from tests.second_week.projects import export
 

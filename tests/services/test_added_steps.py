@@ -9,8 +9,8 @@ from clusterwright import quick_start
 from planner.engine.change_plan import change_plan
 from planner.engine.documents.build_progress import build_state, step_progress
 from planner.models import StepRecord
-from planner.services.build_records import attempts, mark_tasks_complete
-from planner.services.done_tasks import done_tasks
+from planner.services.build.build_records import attempts, mark_tasks_complete
+from planner.services.build.done_tasks import done_tasks
 from planner.services.plans.saving import create_plan
 from tests.support.kept_hosts import three_esxi_hosts
 

@@ -5,8 +5,8 @@ import pytest
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.documents.build_progress import all_tasks
-from planner.services.build_records import mark_tasks_complete
-from planner.services.done_tasks import done_tasks
+from planner.services.build.build_records import mark_tasks_complete
+from planner.services.build.done_tasks import done_tasks
 from planner.services.plans.saving import create_plan, save_plan
 from tests.change_plan.test_urgent_work import VOLUME, extension
 

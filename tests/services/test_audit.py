@@ -7,14 +7,14 @@ import pytest
 from django.core.management import call_command
 
 from planner.models import Event, EventChain, Revision
-from planner.services.audit import BLANK, erase_events, record
-from planner.services.audit_verification import (
+from planner.services.plans.revisions import chain_digest
+from planner.services.plans.saving import create_plan, save_plan
+from planner.services.teams.audit import BLANK, erase_events, record
+from planner.services.teams.audit_verification import (
     BrokenLink,
     first_broken_event,
     first_broken_revision,
 )
-from planner.services.plans.revisions import chain_digest
-from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import example
 
 pytestmark = pytest.mark.django_db

@@ -8,10 +8,10 @@ from pypdf import PdfReader
 
 from planner.engine.documents.client_answer import ClientAnswer
 from planner.engine.documents.pdf.process import Printer
-from planner.services import sharing
-from planner.services.client_replies import NewReply, save_reply
 from planner.services.documents.client_answers import print_next_answer, with_answer
 from planner.services.documents.signature import read_signature, sign_pdf
+from planner.services.links import sharing
+from planner.services.links.client_replies import NewReply, save_reply
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
 from tests.support.builders import a_node, a_plan

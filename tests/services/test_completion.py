@@ -6,8 +6,8 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.schema import Client
-from planner.services import sharing
-from planner.services.client_replies import ReplyError
+from planner.services.links import sharing
+from planner.services.links.client_replies import ReplyError
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.recycle_bin import move_to_recycle_bin
 from planner.services.plans.today import become_today, is_outdated, plan_change

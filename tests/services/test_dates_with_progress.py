@@ -11,11 +11,11 @@ from planner.engine.documents.build_progress import step_progress
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.offers.schema import Offer
 from planner.engine.schema import ClosedDates
-from planner.services.build_records import mark_tasks_complete
+from planner.services.build.build_records import mark_tasks_complete
 from planner.services.documents.production import revision_content
 from planner.services.offers.storing import create_offer, save_offer
 from planner.services.plans.saving import create_plan
-from planner.services.project_dates import project_dates
+from planner.services.projects.project_dates import project_dates
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_dates import SATURDAYS, memory_upgrade, migration
 from tests.services.test_started_migration import tick

@@ -10,15 +10,15 @@ from django.db import IntegrityError, transaction
 from planner.engine.validation.report import ValidationReport
 from planner.models import Export, Plan as PlanRow
 from planner.models.documents import document_storage
-from planner.services import jobs
+from planner.services.background import jobs
+from planner.services.background.jobs import LostClaimError
+from planner.services.build.validation import store_validation_report
 from planner.services.documents import exports, kinds
 from planner.services.documents.exports import ExportOptions
-from planner.services.jobs import LostClaimError
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan
 from planner.services.teams import teams
-from planner.services.validation import store_validation_report
 from tests.support.builders import a_plan
 
 pytestmark = pytest.mark.django_db

@@ -12,7 +12,7 @@ from planner.engine.change_plan.new_cluster.wave_editing import with_earliest_da
 from planner.engine.core.paths import with_value
 from planner.engine.documents.build_progress import all_tasks
 from planner.engine.schema import MaintenanceWindow, OwnWork, StepNote
-from planner.services.build_records import mark_tasks_complete
+from planner.services.build.build_records import mark_tasks_complete
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project
 from tests.change_plan.replacements import offline_move

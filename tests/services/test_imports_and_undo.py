@@ -10,10 +10,10 @@ from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import ImportChoices
 from planner.models import Revision
-from planner.services import import_vms
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.undo import restore_revision, undo_save
-from planner.services.vm_uploads import hold_inventory
+from planner.services.workload import import_vms
+from planner.services.workload.vm_uploads import hold_inventory
 from tests.support.builders import a_plan
 
 pytestmark = pytest.mark.django_db

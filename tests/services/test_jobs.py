@@ -8,9 +8,9 @@ from django.db import OperationalError
 from django.utils import timezone
 
 from planner.models import DocumentWorker, Export
-from planner.services import jobs
+from planner.services.background import jobs
+from planner.services.background.jobs import JobError, LostClaimError
 from planner.services.documents import exports
-from planner.services.jobs import JobError, LostClaimError
 from planner.services.plans.saving import create_plan, delete_plans
 from tests.support.builders import a_plan
 

@@ -1,9 +1,9 @@
 """Tests for the contact that a visitor is given when a link no longer works."""
 
 from planner.models import Membership, Role
-from planner.services.link_visits import contact_for
+from planner.services.links.link_visits import contact_for
+from planner.services.links.sharing import create_link
 from planner.services.plans.saving import create_plan
-from planner.services.sharing import create_link
 from planner.services.teams.teams import create_team
 from tests.support.builders import a_plan
 

@@ -14,7 +14,6 @@ from planner.engine.offers.options import without_options
 from planner.engine.offers.schema import Offer, Option
 from planner.engine.schema import Client, Requirement
 from planner.models import Event, Guest, Plan as PlanRow
-from planner.services.audit_verification import first_broken_revision
 from planner.services.clients import clients, retention
 from planner.services.clients.archive import client_archive
 from planner.services.clients.client_periods import confirm_same_client
@@ -30,6 +29,7 @@ from planner.services.plans.undo import undo_save
 from planner.services.releases import withdraw_release
 from planner.services.search import HardwareFilter, find_hardware
 from planner.services.teams import teams
+from planner.services.teams.audit_verification import first_broken_revision
 from tests.support.builders import a_node, a_plan
 from tests.support.projects import a_bare_project, accept, plans_of, release
 

@@ -10,7 +10,7 @@ from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.schema import MaintenanceWindow
 from planner.services.offers.released import told_offer
 from planner.services.plans.saving import create_plan
-from planner.services.project_schedule import project_schedule
+from planner.services.projects.project_schedule import project_schedule
 from planner.services.projects.stages import set_closed
 from tests.second_week.projects import from_vmware
 from tests.support.jobs import complete_steps

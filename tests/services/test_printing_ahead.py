@@ -10,11 +10,11 @@ from django.utils import timezone
 from planner.engine import sandbox
 from planner.models import Export
 from planner.models.documents import document_storage
-from planner.services import jobs, worker
+from planner.services.background import jobs, worker
+from planner.services.background.metrics import metrics
 from planner.services.documents import exports, printing_ahead, production
 from planner.services.documents.exports import ExportOptions
 from planner.services.documents.printing_ahead import prepare_build_plan
-from planner.services.metrics import metrics
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.support.builders import a_plan

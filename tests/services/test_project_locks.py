@@ -13,15 +13,15 @@ from planner.engine.offers.cost_edits import CostEdit
 from planner.engine.rules import TeamPolicy
 from planner.models import Plan as PlanRow, Project
 from planner.services.approval import request_review
-from planner.services.company import adopt_company_name
+from planner.services.links.sharing import create_link, revoke_link
 from planner.services.offers.options import add_option
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import save_plan
 from planner.services.projects.history import compute_statuses
-from planner.services.sharing import create_link, revoke_link
-from planner.services.team_policy import policy_digest, save_policy
+from planner.services.teams.company import adopt_company_name
 from planner.services.teams.country import adopt_country
 from planner.services.teams.members import change_role
+from planner.services.teams.team_policy import policy_digest, save_policy
 from planner.web.proposal.cost_sheets import save_offer_and_costs
 from tests.support.projects import a_bare_project, a_project, current_status, reloaded
 

@@ -13,8 +13,8 @@ from planner.engine.schema import (
     MigrationChoices,
     OwnWork,
 )
-from planner.services.clusters import create_clusters
 from planner.services.plans.saving import create_plan
+from planner.services.workload.clusters import create_clusters
 from tests.support.builders import a_plan
 from tests.support.projects import a_bare_project, save
 from tests.support.stored import now

@@ -3,8 +3,8 @@
 import pytest
 
 from planner.models import Event, Guest, Membership, Plan as PlanRow, Team
+from planner.services.links.sharing import create_link
 from planner.services.plans.saving import create_plan
-from planner.services.sharing import create_link
 from planner.services.teams import teams
 from tests.support.builders import a_plan
 

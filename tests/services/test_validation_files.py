@@ -8,9 +8,9 @@ import pytest
 from planner import models
 from planner.engine.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 from planner.engine.validation.report_files.reader import report_from_file
-from planner.services import validation
+from planner.services.build import validation
+from planner.services.build.validation import NoRoomError, store_validation_report
 from planner.services.plans.saving import create_plan, delete_plans
-from planner.services.validation import NoRoomError, store_validation_report
 from tests.support.builders import a_plan
 
 pytestmark = pytest.mark.django_db

@@ -15,7 +15,7 @@ from planner.models import Plan as PlanRow, Release, SectionDocument
 from planner.services.plans import stored_plan, verdicts
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan, withdraw_release
-from planner.services.team_policy import policy_digest, save_policy
+from planner.services.teams.team_policy import policy_digest, save_policy
 from tests.support.builders import a_node, a_plan, example
 
 pytestmark = pytest.mark.django_db

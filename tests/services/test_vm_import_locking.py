@@ -8,11 +8,11 @@ from django.db import connection
 
 from planner.engine.importers.vms.inventory import Inventory
 from planner.models import ImportedVmValues, VmImport
-from planner.services import import_vms as vm_import
 from planner.services.plans import revision_storage, revisions, saving, searchable
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.services.vm_uploads import hold_inventory
+from planner.services.workload import import_vms as vm_import
+from planner.services.workload.vm_uploads import hold_inventory
 from tests.support.builders import a_plan, a_vm, a_vm_disk
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -18,7 +18,7 @@ from django.test import Client
 
 from planner import __version__
 from planner.models import WebhookDelivery
-from planner.services import jobs, webhooks
+from planner.services.background import jobs, webhooks
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan
 

@@ -9,7 +9,7 @@ from django.http import HttpResponse
 from django.test import Client
 
 from planner.models import Plan as PlanRow, Team, User
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.web.api.api import api
 
 

@@ -8,8 +8,8 @@ from django.urls import reverse
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_progress import step_progress
 from planner.models import Guest, Membership, User
-from planner.services import sharing
-from planner.services.build_records import mark_tasks_complete
+from planner.services.build.build_records import mark_tasks_complete
+from planner.services.links import sharing
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from tests.support.orders import Order

@@ -13,12 +13,12 @@ from planner.engine.core.price_list import ListedPrice
 from planner.engine.offers.schema import Price
 from planner.engine.schema import Client
 from planner.models import Plan as PlanRow, User
-from planner.services import sharing
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
+from planner.services.background.webhooks import create_webhook, remove_webhook
+from planner.services.links import sharing
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
-from planner.services.prices import list_digest, price_list, save_price_list
-from planner.services.webhooks import create_webhook, remove_webhook
+from planner.services.teams.prices import list_digest, price_list, save_price_list
 from tests.support.builders import EXAMPLES
 from tests.support.world import Side, World
 

@@ -6,11 +6,11 @@ from dataclasses import replace
 from django.urls import reverse
 
 from planner.models import Release
+from planner.services.background.worker import run_batch
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import options_of, plan_for_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
-from planner.services.project_dates import project_dates
-from planner.services.worker import run_batch
+from planner.services.projects.project_dates import project_dates
 from planner.web.proposal.send_page import Proposal
 from tests.second_week.person import Person
 from tests.support.offers import offer_for

@@ -11,9 +11,9 @@ from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.plan_json import fingerprint_of
 from planner.models import Plan as PlanRow, Project, Release
-from planner.services import sharing
-from planner.services.client_replies import NewReply, save_reply
-from planner.services.offer_defaults import new_offer
+from planner.services.links import sharing
+from planner.services.links.client_replies import NewReply, save_reply
+from planner.services.offers.offer_defaults import new_offer
 from planner.services.offers.options import add_option, options_of, save_as_option
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.plans.saving import create_plan, save_plan

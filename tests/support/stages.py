@@ -16,10 +16,10 @@ from planner.engine.validation.report import (
     ValidationReport,
 )
 from planner.models import Plan as PlanRow
-from planner.services.build_records import mark_tasks_complete
+from planner.services.build.build_records import mark_tasks_complete
+from planner.services.build.validation import store_validation_report
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
-from planner.services.validation import store_validation_report
 from tests.support.jobs import open_page
 from tests.support.projects import reloaded
 from tests.web.wizard.pages import Page, text_of, visit

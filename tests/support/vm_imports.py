@@ -1,9 +1,9 @@
 """Imports VMs into a stored plan without going through the importer's pages."""
 
 from planner.engine.vmware.existing_vms import with_counted_vms
-from planner.services.import_vms import import_selection, imported_vms
-from planner.services.moves import stored_move
-from planner.services.vm_uploads import hold_inventory
+from planner.services.workload.import_vms import import_selection, imported_vms
+from planner.services.workload.moves import stored_move
+from planner.services.workload.vm_uploads import hold_inventory
 
 
 def add_export(*, row, by, inventory, file_name):

@@ -10,8 +10,8 @@ from planner.engine.change_plan import change_plan
 from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.schema import MigrationChoices
 from planner.models.import_vms import ImportOrigin
-from planner.services.done_tasks import done_tasks
-from planner.services.vm_uploads import hold_inventory
+from planner.services.build.done_tasks import done_tasks
+from planner.services.workload.vm_uploads import hold_inventory
 from tests.support.jobs import open_page
 from tests.support.pages import form_data
 from tests.support.progress import open_progress

@@ -24,14 +24,14 @@ from planner.engine.documents.proposal.english.publishing import offer_to_publis
 from planner.engine.offers import offer_json
 from planner.models import Guest, Membership, Plan as PlanRow, Project, Role, Team
 from planner.services import comments
-from planner.services.api_tokens import create_token
-from planner.services.client_replies import NewReply, save_reply
+from planner.services.accounts.api_tokens import create_token
+from planner.services.links.client_replies import NewReply, save_reply
+from planner.services.links.sharing import create_link
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option, options_of
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
-from planner.services.sharing import create_link
 from planner.web.proposal.send_page import Proposal
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support import projects

@@ -12,7 +12,7 @@ from planner.engine.schema import Application
 from planner.engine.vm_moves.obstacles import OBSTACLES, obstacles_of
 from planner.services.former_moves.groups import propose_groups
 from planner.services.former_moves.packing import plan_waves
-from planner.services.moves import pack_inventory, unpack_inventory
+from planner.services.workload.moves import pack_inventory, unpack_inventory
 
 WEB = SourceVm(
     row=2,

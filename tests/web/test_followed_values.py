@@ -8,7 +8,7 @@ from django.urls import reverse
 from planner.engine.core.editing.assumptions import assumed_places
 from planner.engine.designer.answering import derive
 from planner.engine.schema import Client
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.plans.saving import create_plan, save_plan
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.pages import form_data

@@ -8,9 +8,9 @@ from lxml import html
 
 from clusterwright import quick_start
 from planner.models import Plan as PlanRow
-from planner.services.moves import store_vm_export
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan
+from planner.services.workload.moves import store_vm_export
 from tests.support.kept_hosts import one_kept_host
 from tests.support.released_proposals import release_offer
 from tests.web.wizard.pages import browser_of, visit

@@ -22,15 +22,15 @@ from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Price
 from planner.engine.rules import check
 from planner.models import Offer, Project
+from planner.services.background.jobs import register_worker
+from planner.services.background.worker import Worker
 from planner.services.clients.clients import client_key
 from planner.services.documents.exports import leave_out
-from planner.services.jobs import register_worker
 from planner.services.offers import value
 from planner.services.offers.options import save_as_option
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
-from planner.services.worker import Worker
 from tests.support.jobs import complete_steps, open_page
 from tests.support.orders import Order
 from tests.support.pages import form_data

@@ -14,10 +14,10 @@ from django.db.models import Manager, QuerySet
 from django.utils import timezone
 
 from planner.models import Document, Export, Job, Offer, OfferDocument, Plan as PlanRow, User
-from planner.services import jobs
+from planner.services.background import jobs
+from planner.services.background.jobs import Claim, LostClaimError
 from planner.services.documents import exports, production
 from planner.services.documents.exports import ExportOptions
-from planner.services.jobs import Claim, LostClaimError
 from planner.services.offers import documents as offer_documents
 from planner.services.offers.drafts import Draft
 

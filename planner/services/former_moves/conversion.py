@@ -21,10 +21,10 @@ from planner.models import Plan as PlanRow
 from planner.services.former_moves.schedule import THURSDAY
 from planner.services.former_moves.settings import USUAL, WaveSettings, wave_settings
 from planner.services.former_moves.waves import FormerWave, former_period, former_waves
-from planner.services.import_vms import imported_vms
-from planner.services.moves import stored_move
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.designing import is_committed
+from planner.services.workload.import_vms import imported_vms
+from planner.services.workload.moves import stored_move
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -8,7 +8,7 @@ from planner.engine.analysis.waves import MoveRules
 from planner.engine.schema import Application
 from planner.engine.schema.migration import Criticality, Method
 from planner.models import Plan as PlanRow
-from planner.services.moves import settings_document
+from planner.services.workload.moves import settings_document
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -22,8 +22,8 @@ from planner.services.former_moves.groups import propose_groups
 from planner.services.former_moves.packing import plan_waves
 from planner.services.former_moves.schedule import MovePeriod, wave_days
 from planner.services.former_moves.settings import WaveSettings
-from planner.services.moves import StoredMove
 from planner.services.offers.released import released_offer
+from planner.services.workload.moves import StoredMove
 
 MAX_NAMED = 2  # groups listed in a wave's name
 COPIED_IN_ADVANCE = ("wac", "guest")

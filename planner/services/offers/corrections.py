@@ -4,10 +4,10 @@ from typing import NamedTuple
 
 from planner.engine.documents.proposal.corrected_quantities import corrected_quantities
 from planner.models import Offer as StoredOffer
+from planner.services.links.proposal_links import versions_of
 from planner.services.offers.drafts import Draft
 from planner.services.offers.released import offer_in
 from planner.services.offers.storing import read_offer
-from planner.services.proposal_links import versions_of
 
 
 class Corrections(NamedTuple):

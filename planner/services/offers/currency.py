@@ -8,14 +8,14 @@ from planner.engine.core.price_list import ListedPrice
 from planner.engine.offers.labor import billed_by
 from planner.engine.offers.schema import Offer
 from planner.models import Plan as PlanRow
-from planner.services.company import company_of
-from planner.services.offer_defaults import (
+from planner.services.offers.offer_defaults import (
     PRICE_LIST,
     known_day_rates,
     with_known_prices,
 )
 from planner.services.offers.tax_defaults import suggested_tax_name
 from planner.services.offers.work_estimates import EARLIER_PROPOSAL
+from planner.services.teams.company import company_of
 
 
 class CurrencyChange(NamedTuple):

@@ -14,8 +14,8 @@ from planner.engine.core.dates.project_dates import (
     Underway,
 )
 from planner.models import Plan as PlanRow
-from planner.services.build_records import records_of
-from planner.services.done_tasks import task_progress
+from planner.services.build.build_records import records_of
+from planner.services.build.done_tasks import task_progress
 from planner.services.offers.options import clusters_of_project
 from planner.services.projects.status_cache import is_over as is_project_over
 

@@ -74,7 +74,7 @@ from planner.engine.offers.schedule import PlannedPhase, calendar, with_dates
 from planner.engine.offers.schema import Chapter, EditedChapter, Offer
 from planner.engine.offers.stored_texts import clause_of
 from planner.models import Release, Revision
-from planner.services.client_confirmations import ConfirmedValues, values_stated_by
+from planner.services.links.client_confirmations import ConfirmedValues, values_stated_by
 from planner.services.plans.stored_plan import load_revision, plan_with
 
 MAX_QUESTIONS = 3

@@ -10,7 +10,7 @@ from planner.engine.change_plan import ProjectDates
 from planner.engine.change_plan.schedule.dating import dated_tasks, entered_days
 from planner.engine.core.plan import Plan
 from planner.models import Plan as PlanRow
-from planner.services.build_records import records_of
+from planner.services.build.build_records import records_of
 
 
 def with_dates_brought_forward(row: PlanRow, old: Plan, new: Plan) -> Plan:
@@ -23,7 +23,7 @@ def with_dates_brought_forward(row: PlanRow, old: Plan, new: Plan) -> Plan:
     if not (entered and records_of(row).exists()):
         return plan
     # The dates come from the offer, whose services save plans and so depend on this module.
-    from planner.services.project_dates import project_dates
+    from planner.services.projects.project_dates import project_dates
 
     dates = project_dates(row)
     for name in entered:

@@ -6,7 +6,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.documents.build_progress import ONCE, step_progress
 from planner.engine.schema import Observation
 from planner.models import Plan as PlanRow
-from planner.services.build_records import attempts
+from planner.services.build.build_records import attempts
 
 
 def unrepaired_faults(row: PlanRow, change: Plan, today: Plan) -> tuple[Observation, ...]:

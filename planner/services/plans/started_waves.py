@@ -23,8 +23,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.schema import StartedTurn
 from planner.models import Plan as PlanRow
-from planner.services.build_records import records_of
-from planner.services.done_tasks import done_tasks, started_tasks
+from planner.services.build.build_records import records_of
+from planner.services.build.done_tasks import done_tasks, started_tasks
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.wave_records import (
     recorded_vms,
@@ -133,7 +133,7 @@ def _days_to_keep(row: PlanRow, old: Plan, new: Plan, names: Collection[str]) ->
     if not names or (new.is_change and new.work == old.work):
         return {}
     # The dates come from the offer, whose services save plans and so depend on this module.
-    from planner.services.project_dates import project_dates
+    from planner.services.projects.project_dates import project_dates
 
     dates = project_dates(row)
     change = dated_tasks(old, dates)

@@ -19,9 +19,9 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import join_names
 from planner.engine.core.workload.vm_origins import with_vm_edits_recorded
 from planner.models import Plan as PlanRow, StepRecord, User
-from planner.services import audit
-from planner.services.build_records import is_for_other_vms, records_of, vms_of_step
+from planner.services.build.build_records import is_for_other_vms, records_of, vms_of_step
 from planner.services.plans.revisions import plan_as_of
+from planner.services.teams import audit
 
 IS_FOR_WAVE = Q(key__contains=WAVE_IN_STEP_KEY) | Q(key__startswith=MIGRATION_STEP)
 

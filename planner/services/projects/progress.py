@@ -7,8 +7,8 @@ from planner.engine.core.text.formatting import pluralize
 from planner.engine.documents.build_progress import acceptance_progress, build_state, step_progress
 from planner.engine.validation.coverage import Coverage
 from planner.models import Plan as PlanRow
-from planner.services.build_records import attempts
-from planner.services.validation import coverage_of
+from planner.services.build.build_records import attempts
+from planner.services.build.validation import coverage_of
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -3,8 +3,8 @@
 from django.db import transaction
 
 from planner.models import Plan as PlanRow, User
-from planner.services.company import company_digest, company_of, save_company
 from planner.services.plans.saving import save_plan
+from planner.services.teams.company import company_digest, company_of, save_company
 from planner.services.teams.holidays import with_default_holidays
 from planner.services.teams.locks import lock_team
 

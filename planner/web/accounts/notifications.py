@@ -7,7 +7,7 @@ from django.shortcuts import redirect, render
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods
 
-from planner.services import comment_notifications
+from planner.services.background import comment_notifications
 from planner.web.http import PageRequest
 from planner.web.plan.comment_forms import NotificationForm
 

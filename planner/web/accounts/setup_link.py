@@ -9,7 +9,7 @@ from django.contrib import messages
 from django.http import HttpResponse
 from django.shortcuts import redirect
 
-from planner.services import accounts, sign_ins
+from planner.services.accounts import sign_ins, users
 from planner.web.http import PublicRequest, client_address
 
 COOKIE = "__Host-setup" if settings.HTTPS else "setup"
@@ -23,10 +23,10 @@ def open_link(request: PublicRequest, code: str) -> HttpResponse:
     """Redirect to the setup page, and let the browser keep the code if it is correct."""
     response = redirect("setup")
     try:
-        accounts.check_setup_code(code)
-    except accounts.AccountError as error:
+        users.check_setup_code(code)
+    except users.AccountError as error:
         sign_ins.record_failed_sign_in(None, way="setup code", address=client_address(request))
-        is_wrong = isinstance(error, accounts.WrongCodeError)
+        is_wrong = isinstance(error, users.WrongCodeError)
         messages.error(request, OUTDATED if is_wrong else str(error))
     else:
         response.set_signed_cookie(
@@ -38,7 +38,7 @@ def open_link(request: PublicRequest, code: str) -> HttpResponse:
 def code_from_link(request: PublicRequest) -> str:
     """Return the code of the link that this browser opened if it is still valid, or else ""."""
     code = request.get_signed_cookie(COOKIE, default="", salt=COOKIE)
-    return code if code and accounts.is_setup_code(code) else ""
+    return code if code and users.is_setup_code(code) else ""
 
 
 def forget_code(response: HttpResponse) -> None:

@@ -11,7 +11,7 @@ from ninja import Query
 from ninja.errors import Throttled, ValidationError
 
 from planner.models import Action, ApiToken, Plan as PlanRow, Team, User
-from planner.services.api_tokens import record_token_download
+from planner.services.accounts.api_tokens import record_token_download
 from planner.services.permissions import (
     NotAllowedError,
     allowed_actions,

@@ -23,7 +23,7 @@ from planner.engine.recommendation import Recommendation, recommend
 from planner.engine.recommendation.requested_change import Advisor, plan_request
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.verdicts import verdict_terms
-from planner.services.project_dates import project_dates
+from planner.services.projects.project_dates import project_dates
 from planner.web.api.access import find_plan, log_api_download, user_of
 from planner.web.api.plans import TAKES_PLAN
 

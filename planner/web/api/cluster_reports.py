@@ -13,9 +13,9 @@ from planner.engine import plan_json
 from planner.engine.as_built.process import RefusedReportError, plan_as_read
 from planner.engine.importers.cluster_report import NotAClusterReportError
 from planner.models import Action, ClusterReport
-from planner.services import cluster_reports
+from planner.services.build import cluster_reports
+from planner.services.build.validation import HiddenReportError
 from planner.services.clients.client_change import since_client_change
-from planner.services.validation import HiddenReportError
 from planner.web.api.access import check_limit, find_plan, is_member, log_api_download, user_of
 from planner.web.api.lists import OptionalPaging, paginate_rows, set_location_header
 from planner.web.api.plans import GIVES_PLAN

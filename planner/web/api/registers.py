@@ -14,9 +14,9 @@ from planner.engine.importers.build_workbook.upload import NotABuildWorkbookErro
 from planner.engine.importers.import_report import ImportReport
 from planner.engine.importers.table_export import CONTENT_TYPES
 from planner.models import Action
+from planner.services.build.build_workbook import read_registers
 from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.saving import save_plan
-from planner.services.registers import read_registers
 from planner.web.api.access import (
     AllOptions,
     check_limit,

@@ -17,8 +17,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.cluster_report_script import report_script
 from planner.models import Action, ClusterReport
-from planner.services import cluster_reports
-from planner.services.jobs import live_workers
+from planner.services.background.jobs import live_workers
+from planner.services.build import cluster_reports
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import save_plan
 from planner.web.build.report_upload import take_report

@@ -17,8 +17,8 @@ from planner.engine.importers.build_record import (
     read_record,
 )
 from planner.engine.importers.import_report import join_reports
-from planner.services import build_records
-from planner.services.build_records import KeptRecord, NoRoomError
+from planner.services.build import build_records
+from planner.services.build.build_records import KeptRecord, NoRoomError
 from planner.web.forms.upload_form import FilesField, FilesInput, UploadForm
 from planner.web.http import PageRequest
 from planner.web.list_preview import ListPreview

@@ -5,7 +5,7 @@ from django.contrib import messages
 
 from planner.engine.documents.build_progress import ACCEPTED, FAILED, Task
 from planner.engine.schema.fields import one_line
-from planner.services.build_records import mark_tasks_complete
+from planner.services.build.build_records import mark_tasks_complete
 from planner.web.build.ticks import PostedStep, SeenSteps, StepChangedError, report_changed
 from planner.web.http import PageRequest
 

@@ -21,7 +21,7 @@ from planner.engine.core.text.labels import version_name
 from planner.engine.schema import Certification, Nic, Node
 from planner.engine.schema.field_info import FieldInfo
 from planner.engine.schema.fields import Version
-from planner.services.known_models import KnownModel
+from planner.services.teams.known_models import KnownModel
 from planner.web.build.question_forms import QuestionForm, ValueInput, wizard_field
 from planner.web.findings.question_list import FormTopic
 

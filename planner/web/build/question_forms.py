@@ -25,8 +25,8 @@ from planner.engine.core.text.subject_labels import field_at
 from planner.engine.designer.questions.name_texts import read_unit
 from planner.engine.schema.field_info import FieldInfo
 from planner.models import Question
-from planner.services.client_question_answers import answer_text, class_at, note_text
-from planner.services.client_questions import MAX_VALUES, Answer, value_key
+from planner.services.links.client_question_answers import answer_text, class_at, note_text
+from planner.services.links.client_questions import MAX_VALUES, Answer, value_key
 from planner.web.build.question_choices import LinkChoice
 from planner.web.findings.question_list import FormTopic, place_text
 from planner.web.forms.field_factory import NO_PLAN, FieldFactory

@@ -9,8 +9,8 @@ from django.shortcuts import redirect
 
 from planner.engine.importers.cluster_report import NotAClusterReportError, report as cluster_report
 from planner.engine.validation.report_files.reader import NotAReportError
-from planner.services import validation
-from planner.services.cluster_reports import store_cluster_report
+from planner.services.build import validation
+from planner.services.build.cluster_reports import store_cluster_report
 from planner.web.forms.report_files import REPORT_TYPES, is_json, read_validation_file
 from planner.web.forms.upload_form import UploadForm
 from planner.web.http import PageRequest

@@ -9,7 +9,7 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_safe
 
 from planner.models import ClusterReport, ValidationFile
-from planner.services import validation
+from planner.services.build import validation
 from planner.web.http import PageRequest, file_headers
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 

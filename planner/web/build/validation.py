@@ -29,9 +29,9 @@ from planner.engine.validation.report_mismatches import (
     report_mismatches,
 )
 from planner.models import ValidationFile
-from planner.services import validation
+from planner.services.build import validation
+from planner.services.build.cluster_reports import reports_of
 from planner.services.clients.client_change import since_client_change
-from planner.services.cluster_reports import reports_of
 from planner.web.build.report_upload import take_report
 from planner.web.build.uploaded_reports import select_report
 from planner.web.findings.findings import LinkedFinding

@@ -15,8 +15,8 @@ from planner.engine.vmware.clusters import DATABASES
 from planner.engine.vmware.move_overview import MoveOverview
 from planner.engine.vmware.move_settings import ClusterSplit, SplitBy
 from planner.engine.vmware.split_hardware import hosts_no_longer_kept, kept_equipment
-from planner.services.clusters import create_clusters
-from planner.services.moves import change_settings
+from planner.services.workload.clusters import create_clusters
+from planner.services.workload.moves import change_settings
 from planner.web.http import PageRequest
 from planner.web.move.overview import overview_of, page_context
 from planner.web.plan_access import open_plan, plan_page, recoverable_form_page

@@ -21,10 +21,10 @@ from planner.engine.core.text.labels import choices
 from planner.engine.core.text.name_series import numbered_copies
 from planner.engine.importers.hardware_list import SLUGS
 from planner.models import LibraryEntry
-from planner.services import library
-from planner.services.library import LibraryItem, Wanted
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.revisions import plan_as_of
+from planner.services.teams import library
+from planner.services.teams.library import LibraryItem, Wanted
 from planner.web.grid.items import save_from_button
 from planner.web.grid.sections import BY_SLUG
 from planner.web.grid.undo import message_done

@@ -26,11 +26,11 @@ from planner.engine.sizing.vms import is_sized
 from planner.engine.sizing.volumes import drives_for
 from planner.engine.vmware.move_overview import MoveOverview
 from planner.models import Action
-from planner.services.move_overview import is_from_vmware
-from planner.services.moves import change_settings
 from planner.services.plans.designing import other_clusters
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import save_derived_plan, save_plan
+from planner.services.workload.move_overview import is_from_vmware
+from planner.services.workload.moves import change_settings
 from planner.web.design.failure_chart import failure_chart
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done

@@ -8,9 +8,9 @@ from django.utils import timezone
 from planner.engine.core.text.formatting import date
 from planner.engine.offers.schedule import calendar
 from planner.models import Plan as PlanRow
+from planner.services.links.proposal_links import versions_of
 from planner.services.offers.released import told_offer
 from planner.services.projects.orders import too_early
-from planner.services.proposal_links import versions_of
 from planner.web.forms.planned_day import ask_about_day
 
 MAX_DELAY = datetime.timedelta(days=365)

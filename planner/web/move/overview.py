@@ -3,8 +3,8 @@
 from typing import Any
 
 from planner.engine.vmware.move_overview import MoveOverview
-from planner.services.move_overview import move_overview
-from planner.services.moves import StoredMove
+from planner.services.workload.move_overview import move_overview
+from planner.services.workload.moves import StoredMove
 from planner.web.plan_access import OpenedPlan
 
 

@@ -8,10 +8,10 @@ from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
 from planner.models import Action
+from planner.services.links.proposal_links import versions_of
+from planner.services.links.sharing import TooManyLinksError
 from planner.services.offers.documents import NO_LINK, request_new_dates
 from planner.services.offers.new_dates import OutdatedDatesError, send_dates, unsent_dates
-from planner.services.proposal_links import versions_of
-from planner.services.sharing import TooManyLinksError
 from planner.web.downloads import start_download
 from planner.web.http import PageRequest
 from planner.web.order.dates import NewDatesForm

@@ -10,9 +10,9 @@ from django.views.decorators.http import require_http_methods
 from planner.engine.core.plan import Plan
 from planner.engine.rules import Finding, check
 from planner.models import Action
-from planner.services.acceptance_answers import to_review
-from planner.services.assumption_review import review_assumptions, with_answers
-from planner.services.client_replies import all_replies
+from planner.services.links.acceptance_answers import to_review
+from planner.services.links.assumption_review import review_assumptions, with_answers
+from planner.services.links.client_replies import all_replies
 from planner.services.plans.shared_changes import SharedChangeError
 from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan, plan_page

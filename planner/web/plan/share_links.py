@@ -10,10 +10,10 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
 from planner.models import Action, Plan as PlanRow, ShareLink, User
-from planner.services import client_replies, sharing
-from planner.services.client_replies import unread_replies
-from planner.services.link_mail import mail_link
-from planner.services.link_passwords import set_link_password
+from planner.services.links import client_replies, sharing
+from planner.services.links.client_replies import unread_replies
+from planner.services.links.link_mail import mail_link
+from planner.services.links.link_passwords import set_link_password
 from planner.web.http import PageRequest
 from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 from planner.web.public_links import extend_any_link, get_share_link_url, take_any_link

@@ -10,15 +10,15 @@ from django.utils.text import capfirst
 
 from planner.models import Action, ClientReply, Event, NewDates, Plan as PlanRow, User
 from planner.models.releases import LARGE_OF_RELEASE
-from planner.services.audit import FOR_OWNERS, FORMER_MEMBER
-from planner.services.client_replies import describe_reply
+from planner.services.build.validation import files_of, report_state
 from planner.services.clients.client_change import since_client_change
 from planner.services.comments import comments_on
+from planner.services.links.client_replies import describe_reply
+from planner.services.links.proposal_links import proposals_of
 from planner.services.offers.history import PriceChange, offer_history
 from planner.services.offers.storing import current_offer
-from planner.services.proposal_links import proposals_of
 from planner.services.releases import visible_releases
-from planner.services.validation import files_of, report_state
+from planner.services.teams.audit import FOR_OWNERS, FORMER_MEMBER
 from planner.web.grid.comment_targets import CommentTarget
 from planner.web.plan_access import OpenedPlan
 

@@ -16,7 +16,7 @@ from planner.engine.importers.cluster_report import NotAClusterReportError, chec
 from planner.engine.importers.cluster_report.report import MAX_BYTES, TOO_LARGE
 from planner.engine.validation.report_files.reader import NotAReportError
 from planner.models import Team
-from planner.services.cluster_reports import store_cluster_report
+from planner.services.build.cluster_reports import store_cluster_report
 from planner.services.plans.today import create_project
 from planner.web.forms.report_files import REPORT_TYPES, is_json
 from planner.web.forms.team_choice import TeamChoice

@@ -16,9 +16,9 @@ from planner.engine.core.editing.plan_templates import (
     network_template,
 )
 from planner.models import Action, Plan as PlanRow
-from planner.services import library
 from planner.services.clients.client_change import client_names, present_revisions
 from planner.services.plans.copying import design_for_other_clients
+from planner.services.teams import library
 from planner.web.http import PageRequest
 from planner.web.plan_access import open_plan, plan_page
 

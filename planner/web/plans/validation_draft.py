@@ -15,8 +15,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.validation.draft_plan import MISSING, plan_from_validation_report
 from planner.engine.validation.report import ValidationReport
 from planner.models import Team
+from planner.services.build.validation import store_validation_report
 from planner.services.plans.today import create_project
-from planner.services.validation import store_validation_report
 from planner.web.forms.report_files import read_validation_file
 from planner.web.http import PageRequest
 

@@ -30,15 +30,15 @@ from planner.engine.vmware.move_overview import MoveOverview
 from planner.engine.vmware.saved_comparison import with_comparison
 from planner.engine.vmware.team_prices import prices_from_settings
 from planner.models import Plan as PlanRow
-from planner.services.move_overview import is_from_vmware
-from planner.services.moves import stored_move
-from planner.services.offer_defaults import new_offer
 from planner.services.offers.accepted import accepted_order
 from planner.services.offers.agreed_start import with_agreed_start
 from planner.services.offers.finished_tasks import option_progress
 from planner.services.offers.migration import costs_in, running_costs
+from planner.services.offers.offer_defaults import new_offer
 from planner.services.offers.options import plan_for_offer, plans_of_options
 from planner.services.offers.storing import current_offer, read_offer
+from planner.services.workload.move_overview import is_from_vmware
+from planner.services.workload.moves import stored_move
 from planner.web.http import PageRequest
 from planner.web.proposal.access import OpenedProposal
 from planner.web.proposal.cost_form import CostForm

@@ -29,10 +29,10 @@ from planner.engine.vm_moves.rows import used_gib
 from planner.engine.vmware.existing_vms import without_totals
 from planner.engine.vmware.move_overview import MoveOverview
 from planner.engine.vmware.move_settings import MoveSettings
-from planner.services.import_vms import add_physical_servers, count_vms
-from planner.services.move_overview import is_from_vmware
-from planner.services.moves import StoredMove, change_settings, stored_move
 from planner.services.plans.revisions import plan_as_of
+from planner.services.workload.import_vms import add_physical_servers, count_vms
+from planner.services.workload.move_overview import is_from_vmware
+from planner.services.workload.moves import StoredMove, change_settings, stored_move
 from planner.web.grid.items import save_from_button
 from planner.web.grid.undo import message_done
 from planner.web.http import PageRequest

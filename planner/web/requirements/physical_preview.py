@@ -11,7 +11,7 @@ from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.physical_servers import PhysicalList, physical_servers
 from planner.engine.sizing.totals import rows_from_totals
 from planner.models import Plan as PlanRow
-from planner.services.moves import stored_move
+from planner.services.workload.moves import stored_move
 from planner.web.list_preview import ListPreview
 
 REPLACES_TOTALS = "replaces_totals"

@@ -16,8 +16,8 @@ from django.utils.http import urlencode
 from django.views.decorators.http import require_http_methods
 
 from planner.models import QuestionLink
-from planner.services import client_questions
-from planner.services.link_visits import count_view
+from planner.services.links import client_questions
+from planner.services.links.link_visits import count_view
 from planner.services.teams.teams import document_branding
 from planner.web.build.question_forms import AnswerForm
 from planner.web.findings.question_list import FormTopic, group_into_questions

@@ -29,7 +29,7 @@ from planner.engine.importers.table_export import CONTENT_TYPES, ExportTable, wr
 from planner.engine.sizing.prices import DAYS_CURRENT
 from planner.engine.vmware.costs import ITEMS
 from planner.models import ALLOWED, Action, Team
-from planner.services import prices
+from planner.services.teams import prices
 from planner.web.forms.fields import ParsedField, read_count, show_number
 from planner.web.grid.row_form import RowForm
 from planner.web.grid.row_grid import RowGrid

@@ -11,8 +11,8 @@ from django.views.decorators.http import require_http_methods
 from planner.engine.core.text.formatting import pluralize
 from planner.engine.offers.placeholders import PLACEHOLDERS
 from planner.models import StandardText, Team
-from planner.services import standard_texts
-from planner.services.standard_texts import OWN_TERM_KINDS, Kind
+from planner.services.teams import standard_texts
+from planner.services.teams.standard_texts import OWN_TERM_KINDS, Kind
 from planner.web.forms.fields import labeled_errors
 from planner.web.grid.row_form import RowForm
 from planner.web.grid.row_grid import RowGrid

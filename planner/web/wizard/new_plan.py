@@ -14,7 +14,7 @@ from planner.engine.designer.answering import default_plan
 from planner.engine.rules import check
 from planner.models import Membership, Plan as PlanRow, Team
 from planner.services.plans.verdicts import verdict_terms
-from planner.services.team_policy import policy_of_team
+from planner.services.teams.team_policy import policy_of_team
 from planner.web.http import PageRequest, wants_fragment
 from planner.web.plan_access import recoverable_form_page
 from planner.web.wizard import first_run, saving

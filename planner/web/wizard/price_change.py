@@ -11,8 +11,8 @@ from planner.engine.offers.pieces import with_times_sign
 from planner.engine.offers.prices import lines_of, total
 from planner.engine.offers.schema import Offer, Piece
 from planner.models import User
-from planner.services.offer_defaults import known_prices, with_known_prices
 from planner.services.offers.drafts import draft
+from planner.services.offers.offer_defaults import known_prices, with_known_prices
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.shared_changes import PlanChange
 from planner.services.plans.started_waves import with_started_waves

@@ -17,7 +17,7 @@ from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.shared_changes import lock_project
 from planner.services.plans.started_waves import wave_progress
 from planner.services.plans.wave_records import add_moved_vms
-from planner.services.project_dates import project_dates
+from planner.services.projects.project_dates import project_dates
 from planner.web.http import PageRequest
 from planner.web.own_work import render_form, save_form
 from planner.web.plan_access import OpenedPlan, open_plan, recoverable_form_page, version_seen

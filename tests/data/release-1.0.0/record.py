@@ -14,7 +14,9 @@ from django.test import Client
 from planner import __version__
 from planner.engine import plan_json
 from planner.models import Issue, User
-from planner.services import api_tokens, client_replies, sharing, worker
+from planner.services.accounts import api_tokens
+from planner.services.background import worker
+from planner.services.links import client_replies, sharing
 from planner.services.offers.options import options_of
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan, save_plan

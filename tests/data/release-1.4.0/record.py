@@ -18,16 +18,17 @@ from planner import __version__, models
 from planner.engine.analysis.waves import MoveRules
 from planner.engine.importers.vms.inventory import Inventory, SourceDisk, SourceHost, SourceVm
 from planner.engine.offers.prices import total
-from planner.services import api_tokens, worker
-from planner.services.build_records import mark_tasks_complete
-from planner.services.move_overview import move_overview
-from planner.services.moves import change_waves
+from planner.services.accounts import api_tokens
+from planner.services.background import worker
+from planner.services.build.build_records import mark_tasks_complete
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option, options_of
 from planner.services.offers.released import released_calendar
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.teams.teams import create_team
+from planner.services.workload.move_overview import move_overview
+from planner.services.workload.moves import change_waves
 from tests.support.offers import offer_for
 from tests.support.vm_imports import add_export
 

@@ -15,12 +15,12 @@ from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.documents.build_progress import step_progress
 from planner.engine.schema import MigrationChoices
 from planner.models import Guest, ShareLink, User
-from planner.services.build_records import mark_tasks_complete
-from planner.services.guests import remove_guest
+from planner.services.background.webhooks import create_webhook
+from planner.services.build.build_records import mark_tasks_complete
+from planner.services.links.sharing import create_link
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.sharing import create_link
+from planner.services.projects.guests import remove_guest
 from planner.services.teams import members, teams
-from planner.services.webhooks import create_webhook
 from tests.support.builders import a_plan
 
 assert __version__ == "1.9.0"

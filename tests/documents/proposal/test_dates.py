@@ -17,7 +17,7 @@ from planner.engine.schema import ClosedDates, OwnWork
 from planner.services.offers.page_content import load_released_proposal
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
-from planner.services.project_dates import project_dates
+from planner.services.projects.project_dates import project_dates
 from tests.documents.proposal.test_own_tasks import SUNDAYS, client_page, each_task, with_work
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.proposal.test_running_cluster import prepared, today

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from django.test import Client, RequestFactory
 from lxml import html
 
-from planner.services.proposal_links import client_links
+from planner.services.links.proposal_links import client_links
 from planner.web.public_links import get_share_link_url
 from planner.web.wizard.steps import tasks_step
 from tests.support.projects import reloaded

@@ -18,8 +18,8 @@ from django.urls import reverse
 
 from planner import settings as project
 from planner.models import User
-from planner.services import accounts
-from planner.services.audit import Activity, activities
+from planner.services.accounts import users
+from planner.services.teams.audit import Activity, activities
 from planner.urls import account_urls
 from planner.web.accounts import session_limits
 
@@ -103,7 +103,7 @@ def test_email_change_takes_effect_only_after_confirmation(sign_in, alice, email
     alice.refresh_from_db()
 
     assert (email.to, before) == (["ada@example.org"], "alice@example.org")
-    assert (alice.email, accounts.is_confirmed(alice)) == ("ada@example.org", True)
+    assert (alice.email, users.is_confirmed(alice)) == ("ada@example.org", True)
     assert (notice.to, notice.subject) == (
         ["alice@example.org"],
         "The email address that you use to sign in was changed",
@@ -111,9 +111,9 @@ def test_email_change_takes_effect_only_after_confirmation(sign_in, alice, email
 
 
 def test_email_change_to_address_of_another_user_is_refused(sign_in, alice, mallory, client):
-    address = accounts.request_address_change(user=mallory, email=alice.email)
+    address = users.request_address_change(user=mallory, email=alice.email)
 
-    assert not accounts.confirm_address(address)
+    assert not users.confirm_address(address)
     mallory.refresh_from_db()
     assert mallory.email == "mallory@example.org"
     assert EmailAddress.objects.filter(user=mallory, email=mallory.email).exists()
@@ -126,7 +126,7 @@ def test_current_email_address_can_be_confirmed_by_link(sign_in, alice, emails_s
     (email,) = emails_sent_by(lambda: client.post("/account/email/", {"again": "yes"}))
     client.post(link_in(email))
 
-    assert accounts.is_confirmed(alice)
+    assert users.is_confirmed(alice)
     assert list(EmailAddress.objects.values_list("email", "primary")) == [(alice.email, True)]
 
 
@@ -413,7 +413,7 @@ def test_user_can_sign_in_from_known_browser_while_failures_elsewhere_lock_accou
 
 
 def test_sign_ins_are_logged_and_shown_only_to_team_owners(alice, team, caplog):
-    caplog.set_level("INFO", "planner.services.sign_ins")
+    caplog.set_level("INFO", "planner.services.accounts.sign_ins")
     for login in (*[alice.email] * LIMIT, "nobody@example.org"):
         Client(REMOTE_ADDR="203.0.113.1").post("/account/login/", {"login": login, "password": "x"})
     sign_in_with_password(Client(REMOTE_ADDR="203.0.113.2"), alice.email)
@@ -447,7 +447,9 @@ def test_failed_code_passkey_and_password_checks_are_logged(secret, alice, caplo
     confirm(here, here.get("/account/app/"))
     here.post("/account/app/", {"code": "0"})
 
-    ours = [each.message for each in caplog.records if each.name == "planner.services.sign_ins"]
+    ours = [
+        each.message for each in caplog.records if each.name == "planner.services.accounts.sign_ins"
+    ]
     assert ours == [
         f"Sign-in failed: {alice.email} using code from 127.0.0.1",
         f"Sign-in failed: {alice.email} using passkey from 127.0.0.1",

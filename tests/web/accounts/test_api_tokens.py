@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.models import ApiToken, Event, User
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from tests.conftest import PASSWORD
 
 NEW = "another tall hedge 43"

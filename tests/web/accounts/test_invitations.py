@@ -6,8 +6,8 @@ import pytest
 from django.test import Client
 
 from planner.models import User
-from planner.services import accounts
-from planner.services.accounts import invitation_mark
+from planner.services.accounts import users
+from planner.services.accounts.users import invitation_mark
 from planner.services.teams import teams
 
 PASSWORD = "a sturdy fence 42"
@@ -52,7 +52,7 @@ def test_invitation_sign_up_confirms_email_address_only_if_link_came_by_email(
 
     client.post(f"/join/{token}/?mail={mark}", {"name": "Carol", "password": PASSWORD})
 
-    assert accounts.is_confirmed(User.objects.get(email=CAROL)) is mailed
+    assert users.is_confirmed(User.objects.get(email=CAROL)) is mailed
 
 
 def test_emailed_invitation_confirms_address_of_existing_account(sign_in, team, alice, mallory):
@@ -60,7 +60,7 @@ def test_emailed_invitation_confirms_address_of_existing_account(sign_in, team, 
 
     sign_in(mallory).post(f"/join/{token}/?mail={invitation_mark(token)}")
 
-    assert accounts.is_confirmed(mallory)
+    assert users.is_confirmed(mallory)
 
 
 def test_emailed_invitation_asks_existing_user_to_sign_in(client, team, alice, mallory):

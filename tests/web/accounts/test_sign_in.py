@@ -15,7 +15,7 @@ from django.views import defaults
 
 from planner.management.commands import serve
 from planner.models import Membership, User
-from planner.services import accounts
+from planner.services.accounts import users
 from planner.web.accounts import setup_link
 
 PASSWORD = "a sturdy fence 42"
@@ -24,7 +24,7 @@ PASSWORD = "a sturdy fence 42"
 @pytest.fixture
 def code(db, settings, tmp_path):
     settings.VAR_DIR = tmp_path
-    return accounts.new_setup_code()
+    return users.new_setup_code()
 
 
 def a_first_account(code, **values):
@@ -83,7 +83,7 @@ def test_setup_link_opens_a_form_without_the_code_and_creates_the_account(client
 
 
 def test_outdated_setup_link_says_so_and_asks_for_the_code(client, code):
-    accounts.new_setup_code()
+    users.new_setup_code()
 
     page = client.get(f"/setup/?code={code}", follow=True)
 
@@ -93,7 +93,7 @@ def test_outdated_setup_link_says_so_and_asks_for_the_code(client, code):
 
 def test_setup_asks_for_the_code_if_the_server_restarted_after_the_link_was_opened(client, code):
     client.get(f"/setup/?code={code}")
-    newer = accounts.new_setup_code()
+    newer = users.new_setup_code()
 
     refused = client.post("/setup/", a_first_account(""))
     accepted = client.post("/setup/", a_first_account(newer))
@@ -127,26 +127,26 @@ def test_setup_page_returns_404_after_use(client, code, tmp_path):
 
 
 def test_first_account_setup_rejects_reused_setup_code(code):
-    accounts.set_up(code=code, email="a@example.org", name="A", password=PASSWORD)
+    users.set_up(code=code, email="a@example.org", name="A", password=PASSWORD)
 
-    with pytest.raises(accounts.WrongCodeError):
-        accounts.set_up(code=code, email="b@example.org", name="B", password=PASSWORD)
+    with pytest.raises(users.WrongCodeError):
+        users.set_up(code=code, email="b@example.org", name="B", password=PASSWORD)
     assert [user.email for user in User.objects.all()] == ["a@example.org"]
 
 
 def test_newly_generated_setup_code_is_rejected_once_first_user_exists(code):
-    accounts.set_up(code=code, email="a@example.org", name="A", password=PASSWORD)
-    newer = accounts.new_setup_code()
+    users.set_up(code=code, email="a@example.org", name="A", password=PASSWORD)
+    newer = users.new_setup_code()
 
-    with pytest.raises(accounts.GoneError):
-        accounts.set_up(code=newer, email="b@example.org", name="B", password=PASSWORD)
+    with pytest.raises(users.GoneError):
+        users.set_up(code=newer, email="b@example.org", name="B", password=PASSWORD)
 
 
 def test_new_setup_code_invalidates_previous_code(code):
-    accounts.new_setup_code()
+    users.new_setup_code()
 
-    with pytest.raises(accounts.WrongCodeError):
-        accounts.set_up(code=code, email="a@example.org", name="A", password=PASSWORD)
+    with pytest.raises(users.WrongCodeError):
+        users.set_up(code=code, email="a@example.org", name="A", password=PASSWORD)
 
 
 def test_wrong_setup_code_shows_field_error_and_creates_no_user(client, code):
@@ -160,13 +160,13 @@ def test_wrong_setup_code_shows_field_error_and_creates_no_user(client, code):
 
 def test_setup_throttles_wrong_codes_but_accepts_correct_code(client, code, monkeypatch):
     now = 1000.0
-    monkeypatch.setattr(accounts.time, "time", lambda: now)
+    monkeypatch.setattr(users.time, "time", lambda: now)
     for _ in range(4):
         client.post("/setup/", a_first_account("AAAA"))
 
     fifth = client.post("/setup/", a_first_account("AAAA")).context["form"].errors["code"]
     sixth = client.post("/setup/", a_first_account("AAAA")).context["form"].errors["code"]
-    now += accounts.WRONG_CODES_SECONDS + 1
+    now += users.WRONG_CODES_SECONDS + 1
     later = client.post("/setup/", a_first_account("AAAA")).context["form"].errors["code"]
     for _ in range(5):
         client.post("/setup/", a_first_account("AAAA"))

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 
 
 @pytest.fixture

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from planner.models import ClusterReport
-from planner.services import cluster_reports
+from planner.services.build import cluster_reports
 from planner.services.plans.saving import create_plan
 from tests.support.builders import example
 from tests.support.cluster_reports import report_of

@@ -10,7 +10,7 @@ import pytest
 
 from planner.engine import plan_json
 from planner.engine.schema import Client
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage

@@ -8,8 +8,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from planner.engine import plan_json
 from planner.models import Plan as PlanRow, Release
-from planner.services.api_tokens import create_token
-from planner.services.client_replies import NewReply, save_reply
+from planner.services.accounts.api_tokens import create_token
+from planner.services.links.client_replies import NewReply, save_reply
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
 from tests.support.builders import EXAMPLES, a_plan

@@ -15,7 +15,7 @@ from schemathesis.specs.openapi.checks import (
 )
 
 from planner.engine import plan_json
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan
 

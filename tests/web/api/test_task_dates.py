@@ -15,7 +15,7 @@ from planner.models import Guest, Membership
 from planner.services.documents.exports import export_key
 from planner.services.documents.production import revision_content
 from planner.services.offers.storing import create_offer, save_offer
-from planner.services.project_dates import project_dates
+from planner.services.projects.project_dates import project_dates
 from tests.change_plan.test_dates import SATURDAYS, migration
 from tests.support.projects import a_running_project
 from tests.support.released_proposals import release_offer

@@ -11,7 +11,7 @@ from planner.engine.core.dates.project_dates import FinishedTask
 from planner.engine.core.paths import with_value
 from planner.engine.documents.build_progress import all_tasks
 from planner.engine.offers.schema import Offer
-from planner.services.build_records import mark_tasks_complete, record_state
+from planner.services.build.build_records import mark_tasks_complete, record_state
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan
 from tests.change_plan.own_work import with_work

@@ -20,7 +20,7 @@ from planner.engine.documents.optional_chapters import CHAPTERS, PARTS
 from planner.engine.schema import Vm
 from planner.models import Export, Membership, User
 from planner.models.documents import document_storage
-from planner.services import jobs
+from planner.services.background import jobs
 from planner.services.documents import exports
 from planner.services.documents.production import revision_content
 from planner.services.plans.saving import create_plan, save_plan

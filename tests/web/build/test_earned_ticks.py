@@ -13,14 +13,14 @@ from planner.engine.documents.chapters.work.build_record import build_record
 from planner.engine.documents.content.document_info import Attempt, DocumentInfo
 from planner.engine.schema import Witness
 from planner.engine.validation.report import ReportedNode, ReportedOutcome
-from planner.services.build_records import attempts, mark_tasks_complete
+from planner.services.build.build_records import attempts, mark_tasks_complete
+from planner.services.build.validation import coverage_of
 from planner.services.clients.client_choice import ClientChange
 from planner.services.documents.metadata import document_info
 from planner.services.plans.today import become_today, create_project
 from planner.services.plans.undo import undo_save
 from planner.services.projects.plan_stage import plan_stage
 from planner.services.projects.stages import set_closed
-from planner.services.validation import coverage_of
 from tests.orders.deal import two_options
 from tests.second_week.projects import small_cluster
 from tests.support.builders import a_plan

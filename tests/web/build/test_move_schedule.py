@@ -16,7 +16,7 @@ from planner.services.offers.released import released_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.services.project_schedule import project_schedule
+from planner.services.projects.project_schedule import project_schedule
 from planner.web.build.move import WAVES_PER_PAGE
 from tests.support.builders import a_plan
 from tests.support.exports import rvtools, vm_row

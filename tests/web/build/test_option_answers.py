@@ -11,7 +11,7 @@ from planner.engine.designer.changes import planned_changes
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.models import Guest, Question
-from planner.services import client_questions
+from planner.services.links import client_questions
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project

@@ -11,7 +11,7 @@ from django.urls import reverse
 
 from planner.engine.offers.schema import Price
 from planner.models import ClientReply
-from planner.services import sharing
+from planner.services.links import sharing
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from tests.support.builders import example

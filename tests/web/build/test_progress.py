@@ -11,7 +11,7 @@ from planner import models
 from planner.engine import plan_json
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.content.document_info import DocumentInfo
-from planner.services import build_records
+from planner.services.build import build_records
 from planner.services.documents.exports import export_key
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan

@@ -11,11 +11,11 @@ from django.urls import reverse
 
 from planner.engine.documents.build_workbook.workbook import register_workbook
 from planner.engine.schema import Client
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
+from planner.services.background.jobs import claim_job
 from planner.services.clients.client_periods import confirm_same_client
 from planner.services.documents import production
 from planner.services.documents.exports import BUILD_KIT, ExportOptions, request_document
-from planner.services.jobs import claim_job
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import snapshot

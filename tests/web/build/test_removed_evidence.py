@@ -4,8 +4,8 @@ import pytest
 from django.urls import reverse
 
 from planner.models import Event
-from planner.services import cluster_reports, validation
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
+from planner.services.build import cluster_reports, validation
 from planner.services.plans.saving import create_plan
 from tests.services.test_validation_files import REPORT
 from tests.support.cluster_reports import report_bytes

@@ -16,9 +16,9 @@ from planner.engine.rules import check
 from planner.engine.validation.forecast import forecast
 from planner.engine.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 from planner.engine.validation.report_files import reader
-from planner.services import validation
+from planner.services.build import validation
+from planner.services.build.validation import store_validation_report
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.validation import store_validation_report
 from planner.web.build.validation import GROUPS
 from tests.services.test_validation_files import DATA
 from tests.support.builders import EXAMPLES, a_node, a_plan

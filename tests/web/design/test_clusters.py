@@ -14,10 +14,10 @@ from planner.engine.importers.vms.inventory import Inventory, SourceHost, Source
 from planner.engine.schema import Client
 from planner.engine.vmware.existing_vms import CountRules
 from planner.models import Plan as PlanRow
-from planner.services.import_vms import count_vms
-from planner.services.moves import change_settings, stored_move
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
+from planner.services.workload.import_vms import count_vms
+from planner.services.workload.moves import change_settings, stored_move
 from tests.support.kept_hosts import three_esxi_hosts, with_ordered_memory
 from tests.support.vm_imports import add_export
 

@@ -11,9 +11,9 @@ from planner.engine.importers.server_list import ServerOffer
 from planner.engine.importers.vms.inventory import Inventory, SourceUse, SourceVm
 from planner.engine.rules import check
 from planner.models import ListPrice, Plan as PlanRow
-from planner.services.moves import change_settings, stored_move
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
+from planner.services.workload.moves import change_settings, stored_move
 from planner.web.design.failure_chart import fitting_names
 from tests.support.builders import a_network, a_node, a_plan, a_vm
 from tests.support.pages import form_data, tab_url

@@ -7,12 +7,12 @@ import pytest
 from django.urls import reverse
 
 from planner.engine.importers.vms.files import read_inventory
-from planner.services.move_overview import move_overview
-from planner.services.offer_defaults import new_offer
 from planner.services.offers.first_offer import create_first_offer
+from planner.services.offers.offer_defaults import new_offer
 from planner.services.offers.storing import read_offer, save_offer
 from planner.services.offers.work_estimates import comparable_job
 from planner.services.plans.saving import create_plan
+from planner.services.workload.move_overview import move_overview
 from tests.support.builders import a_node, a_plan, a_vm, example
 from tests.support.pages import form_data
 from tests.support.vm_imports import add_export

@@ -11,13 +11,13 @@ from planner.engine.core.paths import replace_at
 from planner.engine.core.workload.vms import total_load
 from planner.engine.importers.vms.inventory import Inventory, SourceDisk, SourceVm
 from planner.models import Guest, Membership, Plan as PlanRow
-from planner.services.api_tokens import create_token
-from planner.services.import_vms import imported_vms
-from planner.services.moves import stored_move
+from planner.services.accounts.api_tokens import create_token
+from planner.services.background.worker import run_batch
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.vm_uploads import request_reading
-from planner.services.worker import run_batch
+from planner.services.workload.import_vms import imported_vms
+from planner.services.workload.moves import stored_move
+from planner.services.workload.vm_uploads import request_reading
 from tests.support.exports import rvtools, vm_row
 from tests.support.jobs import open_page
 from tests.support.pages import form_data

@@ -11,13 +11,14 @@ from django.utils import timezone
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import MaintenanceWindow, MigrationChoices
 from planner.models import Project
-from planner.services import approval, sharing
-from planner.services.client_replies import NewReply, save_reply
+from planner.services import approval
+from planner.services.links import sharing
+from planner.services.links.client_replies import NewReply, save_reply
+from planner.services.links.proposal_links import ensure_client_link
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import plan_change
-from planner.services.proposal_links import ensure_client_link
 from tests.support.orders import Order
 from tests.support.projects import a_running_project, accept, current_status, release, reloaded
 from tests.support.stages import summaries

@@ -12,7 +12,8 @@ from django.utils import timezone
 from lxml import html
 
 from planner.models import Comment, CommentNotice, Event, Guest, Membership, Plan as PlanRow, User
-from planner.services import comment_notifications, comments
+from planner.services import comments
+from planner.services.background import comment_notifications
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import a_network, a_nic, a_node, a_plan
 from tests.support.pages import tab_url

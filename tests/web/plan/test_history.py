@@ -13,7 +13,7 @@ from planner.engine.designer.answering import derive
 from planner.engine.designer.questions.answers import default_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.models import Export, Membership, Plan as PlanRow
-from planner.services import jobs
+from planner.services.background import jobs
 from planner.services.documents import exports
 from planner.services.plans.revisions import WIZARD
 from planner.services.plans.saving import create_plan, save_plan

@@ -7,9 +7,9 @@ from django.urls import reverse
 
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.importers.vms.files import read_inventory
-from planner.services.moves import change_settings
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.saving import create_plan
+from planner.services.workload.moves import change_settings
 from tests.support.builders import a_plan
 from tests.support.exports import rvtools, vm_row
 from tests.support.vm_imports import add_export

@@ -16,13 +16,13 @@ from planner.engine.rules import pack_version
 from planner.engine.schema import Client
 from planner.engine.validation.report import ReportedTest, ValidationReport
 from planner.models import Guest, Order, Plan as PlanRow
-from planner.services import sharing
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
+from planner.services.build.validation import store_validation_report
+from planner.services.links import sharing
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.teams import teams
-from planner.services.validation import store_validation_report
 from tests.support.builders import a_node
 from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
 from tests.support.stages import summaries

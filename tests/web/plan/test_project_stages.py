@@ -14,8 +14,9 @@ from planner.engine.designer.stages.vms import vm_row
 from planner.engine.documents.build_progress import ONCE, step_progress
 from planner.engine.offers.schedule import calendar
 from planner.models import ClientReply, Plan as PlanRow
-from planner.services import releases, sharing
-from planner.services.build_records import mark_tasks_complete
+from planner.services import releases
+from planner.services.build.build_records import mark_tasks_complete
+from planner.services.links import sharing
 from planner.services.offers.drafts import draft
 from planner.services.offers.released import released_offer
 from planner.services.offers.storing import current_offer, read_offer

@@ -7,10 +7,10 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner.engine import plan_json
-from planner.services.audit_verification import first_broken_revision
 from planner.services.plans.revisions import revision_text
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
+from planner.services.teams.audit_verification import first_broken_revision
 from tests.support.builders import example
 from tests.web.sharing.test_verification import attach, changed, issued
 

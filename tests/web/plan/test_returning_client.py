@@ -12,7 +12,7 @@ from planner.engine.offers.purchases import purchases
 from planner.engine.offers.schema import Buyer
 from planner.engine.schema import Client, MaintenanceWindow
 from planner.models import Guest, Plan as PlanRow, Project
-from planner.services.build_records import mark_tasks_complete
+from planner.services.build.build_records import mark_tasks_complete
 from planner.services.clients.client_choice import ClientChange
 from planner.services.clients.clients import client_named
 from planner.services.clients.retention import erase_client

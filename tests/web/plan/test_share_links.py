@@ -11,10 +11,11 @@ from django.utils import timezone
 from planner.engine import plan_json, rules
 from planner.engine.schema import Observation
 from planner.models import Event, Export, Membership, ShareLink
-from planner.services import jobs, sharing
+from planner.services.background import jobs
 from planner.services.documents import exports
-from planner.services.link_passwords import LOCKOUT, MAX_WRONG_PASSWORDS
-from planner.services.link_visits import link_by_token
+from planner.services.links import sharing
+from planner.services.links.link_passwords import LOCKOUT, MAX_WRONG_PASSWORDS
+from planner.services.links.link_visits import link_by_token
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.releases import release_plan
 from planner.services.teams.members import remove_member

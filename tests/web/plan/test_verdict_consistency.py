@@ -17,8 +17,8 @@ from planner.engine.documents.chapters.design.cover import cover
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.rules import check
 from planner.engine.schema import Certification, OldHost
-from planner.services import sharing
 from planner.services.clients.clients import client_key
+from planner.services.links import sharing
 from planner.services.offers.options import save_as_option
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan

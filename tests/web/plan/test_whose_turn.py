@@ -10,7 +10,7 @@ from planner.engine.documents.build_progress import step_progress
 from planner.engine.offers.schema import Contact
 from planner.models import Membership, OutgoingEmail, StepRecord
 from planner.services import approval
-from planner.services.build_records import mark_tasks_complete
+from planner.services.build.build_records import mark_tasks_complete
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import read_offer, save_offer
 from planner.services.plans.saving import create_plan

@@ -7,7 +7,7 @@ from django.urls import reverse
 
 from planner.engine.designer.quick_start import quick_start
 from planner.models import Guest
-from planner.services import sharing
+from planner.services.links import sharing
 from planner.services.plans.today import create_project
 from tests.support.projects import a_running_project, with_node
 from tests.web.wizard.pages import Page, visit

@@ -13,10 +13,10 @@ from planner.engine.designer.answering import answers_of
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import OwnStep, OwnWork
 from planner.models import LibraryEntry, Plan as PlanRow
-from planner.services import library
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project
+from planner.services.teams import library
 from tests.support.marked_plans import MARK, lines_with_mark, marked
 from tests.support.marks import text_of
 from tests.web.wizard.pages import Page, example, open_step, visit

@@ -10,10 +10,11 @@ from planner.engine.documents.proposal.english.words import money
 from planner.engine.offers.prices import total
 from planner.engine.schema import Client
 from planner.models import ClientReply, Guest, Membership, Plan as PlanRow, Project, Team
-from planner.services import approval, comments, sharing
-from planner.services.client_replies import NewReply, save_reply
+from planner.services import approval, comments
+from planner.services.background.comment_notifications import choose_frequency
 from planner.services.clients.client_choice import ClientChange
-from planner.services.comment_notifications import choose_frequency
+from planner.services.links import sharing
+from planner.services.links.client_replies import NewReply, save_reply
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.offers.value import OfferValue

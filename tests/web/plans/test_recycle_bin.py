@@ -15,7 +15,7 @@ from planner.models import (
     SectionDocument,
     Team,
 )
-from planner.services import jobs, worker
+from planner.services.background import jobs, worker
 from planner.services.documents import exports
 from planner.services.plans import recycle_bin
 from planner.services.plans.saving import create_plan

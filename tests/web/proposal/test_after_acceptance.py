@@ -2,10 +2,10 @@
 
 from django.urls import reverse
 
+from planner.services.links.proposal_links import proposal_for_link
+from planner.services.links.sharing import create_link
 from planner.services.offers.accepted import accepted_order
-from planner.services.proposal_links import proposal_for_link
 from planner.services.releases import withdraw_release
-from planner.services.sharing import create_link
 from tests.support.pages import texts
 from tests.support.projects import a_bare_project, accept, plans_of, release
 

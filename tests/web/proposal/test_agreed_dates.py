@@ -7,15 +7,15 @@ import pytest
 from django.urls import reverse
 
 from planner.models import Release
+from planner.services.background.worker import run_batch
+from planner.services.links.proposal_links import versions_of
+from planner.services.links.sharing import create_link
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import first_option
 from planner.services.offers.released import offer_in, released_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
-from planner.services.proposal_links import versions_of
-from planner.services.sharing import create_link
-from planner.services.worker import run_batch
 from planner.web.proposal.send_page import Proposal
 from tests.change_plan.test_dates import SATURDAYS, migration
 from tests.second_week.person import Person

@@ -32,7 +32,7 @@ from planner.engine.offers.materials import OWNED
 from planner.engine.offers.move_costs import YEARLY
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Migration, MoveCost, Payment, Price
-from planner.services import sharing
+from planner.services.links import sharing
 from planner.services.offers.options import options_of
 from planner.services.offers.storing import create_offer, current_offer, save_offer
 from planner.services.plans.saving import create_plan

@@ -8,8 +8,8 @@ import pytest
 from planner.engine.offers import offer_json
 from planner.engine.offers.prices import all_totals, total
 from planner.engine.offers.schema import Price
-from planner.services.offer_defaults import new_offer
 from planner.services.offers.drafts import draft
+from planner.services.offers.offer_defaults import new_offer
 from planner.services.offers.storing import OfferConflictError, current_offer, save_offer
 from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data

@@ -8,7 +8,7 @@ import pytest
 
 from planner.engine.offers.client_request import ClientRequest
 from planner.models import Membership, Plan as PlanRow, Release, Review, User
-from planner.services.api_tokens import create_token
+from planner.services.accounts.api_tokens import create_token
 from planner.services.approval import answer_review, request_review
 from planner.services.documents.production import printer
 from planner.services.offers.approved_totals import draft_approvals

@@ -10,12 +10,12 @@ from planner.engine.documents.proposal.english.summary import lead
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.offers.schema import Phase, Provider, Scope
 from planner.engine.vmware.existing_vms import CountRules
-from planner.services.moves import change_settings
 from planner.services.offers.drafts import draft
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.page_content import ProposalContent
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.teams.teams import document_branding
+from planner.services.workload.moves import change_settings
 from planner.web.proposal.commitments import unplanned_migrations
 from tests.documents.proposal.test_promises import text_of
 from tests.support.exports import rvtools, vm_row

@@ -14,10 +14,10 @@ from planner.engine.importers.vms.inventory import SourceHost
 from planner.engine.offers.move_costs import OFFERED
 from planner.engine.offers.prices import total
 from planner.engine.vmware.existing_vms import CountRules
-from planner.services.moves import change_settings
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
-from planner.services.prices import list_digest, save_price_list
+from planner.services.teams.prices import list_digest, save_price_list
+from planner.services.workload.moves import change_settings
 from tests.support.builders import EXAMPLES, a_plan
 from tests.support.exports import HOSTS, INFO, rvtools, vm_row
 from tests.support.pages import form_data

@@ -10,9 +10,9 @@ from planner.engine.documents.proposal.english.date_style import month_first
 from planner.engine.documents.proposal.english.offered_work import offered_work
 from planner.engine.offers.schema import Edit
 from planner.models import CompanyDetails
-from planner.services.company import company_of
-from planner.services.offer_defaults import new_offer
-from planner.services.sharing import create_link
+from planner.services.links.sharing import create_link
+from planner.services.offers.offer_defaults import new_offer
+from planner.services.teams.company import company_of
 from planner.services.teams.teams import document_branding
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_tasks import more_memory, sound

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from planner.engine.designer.quick_start import quick_start
-from planner.services.offer_defaults import is_unnamed_device
 from planner.services.offers.first_offer import first_offer
+from planner.services.offers.offer_defaults import is_unnamed_device
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from tests.support.offers import offer_for

@@ -13,6 +13,7 @@ from planner.engine.offers.schema import Price, Term
 from planner.models import Membership, Release, Role
 from planner.services import approval
 from planner.services.documents.exports import leave_out
+from planner.services.links.sharing import create_link
 from planner.services.offers.differences import differences
 from planner.services.offers.drafts import Draft
 from planner.services.offers.options import add_option
@@ -24,7 +25,6 @@ from planner.services.offers.storing import (
 )
 from planner.services.plans.saving import create_plan
 from planner.services.releases import withdraw_release
-from planner.services.sharing import create_link
 from tests.documents.proposal.reading import Html
 from tests.second_week.person import Person
 from tests.services.test_dates_with_progress import on

@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 
 from planner.models import Guest, OfferDocument
-from planner.services import jobs
+from planner.services.background import jobs
 from planner.services.documents import exports
 from tests.support.jobs import job_at, open_page
 from tests.support.pages import form_data

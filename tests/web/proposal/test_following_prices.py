@@ -10,8 +10,8 @@ from planner.engine.core.price_list import ListedPrice
 from planner.engine.offers.margin import cost_key, cost_of, marked_up
 from planner.models import OfferRevision
 from planner.models.costs import CostSheet
-from planner.services import prices
 from planner.services.offers.storing import current_offer
+from planner.services.teams import prices
 from tests.support.generated import count_cases
 from tests.support.pages import form_data
 from tests.web.proposal.test_markup import (

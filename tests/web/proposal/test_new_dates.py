@@ -19,15 +19,15 @@ from planner.engine.offers.offer_json import dumps
 from planner.engine.offers.phases import ASSESSMENT_PHASES
 from planner.engine.schema import TaskEdit
 from planner.models import Plan as PlanRow, ShareLink
+from planner.services.background.worker import run_batch
 from planner.services.offers.accepted import accepted_order
 from planner.services.offers.new_dates import dates_notice
 from planner.services.offers.options import save_as_option
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project, plan_change
-from planner.services.project_schedule import project_schedule
+from planner.services.projects.project_schedule import project_schedule
 from planner.services.projects.stages import enter_stage, set_closed
-from planner.services.worker import run_batch
 from planner.web.public_links import get_share_link_url
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_dates import SATURDAYS, migration

@@ -12,7 +12,7 @@ from planner.engine.documents.pdf.process import Printer
 from planner.engine.offers.offer_json import InvalidOfferError
 from planner.engine.offers.schema import Option
 from planner.models import Plan as PlanRow
-from planner.services import sharing
+from planner.services.links import sharing
 from planner.services.offers.accepted import accepted_order, accepted_sale
 from planner.services.offers.drafts import draft
 from planner.services.offers.option_prices import option_prices

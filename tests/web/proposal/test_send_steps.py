@@ -20,7 +20,9 @@ from planner.models import (
     ShareLink,
     User,
 )
-from planner.services import approval, releases, sharing, worker
+from planner.services import approval, releases
+from planner.services.background import worker
+from planner.services.links import sharing
 from planner.services.offers.drafts import Draft
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot

@@ -13,7 +13,7 @@ from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.plans.today import become_today
 from planner.services.projects.stages import enter_stage
-from planner.services.standard_texts import save_texts, texts_digest, texts_of
+from planner.services.teams.standard_texts import save_texts, texts_digest, texts_of
 from tests.support.jobs import complete_steps, job_at, open_page
 from tests.support.offers import offer_for
 from tests.support.orders import Order

@@ -5,11 +5,11 @@ from django.urls import reverse
 
 from planner.engine.core.paths import with_value
 from planner.models import CompanyDetails
-from planner.services.company import company_of
-from planner.services.offer_defaults import new_offer
+from planner.services.offers.offer_defaults import new_offer
 from planner.services.plans.built_clusters import plan_next_change
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
+from planner.services.teams.company import company_of
 from tests.agreement.phrases import html
 from tests.change_plan.test_dates import SATURDAYS, migration
 from tests.documents.test_installers import designed

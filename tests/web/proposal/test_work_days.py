@@ -21,7 +21,7 @@ from planner.services.offers.options import add_option, options_of
 from planner.services.offers.storing import create_offer, current_offer, read_offer
 from planner.services.offers.work_estimates import comparable_job
 from planner.services.plans.saving import create_plan
-from planner.services.project_schedule import project_schedule
+from planner.services.projects.project_schedule import project_schedule
 from tests.support.builders import a_plan, example
 from tests.support.offers import TODAY, offer_for
 from tests.support.pages import form_data

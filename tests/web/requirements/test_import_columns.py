@@ -4,8 +4,8 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from planner.models import Membership, Team, VmImport, VmImportJob, VmListColumns
-from planner.services.moves import stored_move
 from planner.services.plans.saving import create_plan
+from planner.services.workload.moves import stored_move
 from tests.importers.test_sheet_roles import UPLOADS
 from tests.support.builders import a_plan
 from tests.support.pages import form_data

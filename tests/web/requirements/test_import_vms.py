@@ -11,10 +11,10 @@ from django.utils import timezone
 from planner import models
 from planner.engine.core.limits import MAX_VMS
 from planner.engine.importers.vms.inventory import Inventory, SourceDisk, SourceNic, SourceVm
+from planner.services.background.worker import run_batch
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.services.vm_uploads import delete_old_imports, hold_inventory
-from planner.services.worker import run_batch
+from planner.services.workload.vm_uploads import delete_old_imports, hold_inventory
 from tests.support.builders import a_plan, a_vm
 from tests.support.pages import form_data
 

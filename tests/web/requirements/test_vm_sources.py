@@ -8,9 +8,9 @@ from clusterwright import quick_start
 from planner.engine.core.paths import change_part
 from planner.engine.importers.vms.physical_servers import read_physical_servers
 from planner.engine.schema import VmSource
-from planner.services.import_vms import add_physical_servers
+from planner.services.links.sharing import create_link
 from planner.services.plans.saving import create_plan
-from planner.services.sharing import create_link
+from planner.services.workload.import_vms import add_physical_servers
 from tests.second_week.person import Person
 from tests.support.pages import tab_url
 from tests.support.stored import now

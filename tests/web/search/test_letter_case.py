@@ -5,10 +5,10 @@ from django.db.models import QuerySet
 
 from planner.engine.schema import Client
 from planner.models import Plan as PlanRow, User
-from planner.services.api_tokens import create_token
-from planner.services.audit import activities
+from planner.services.accounts.api_tokens import create_token
 from planner.services.plans.saving import create_plan
 from planner.services.search import HardwareFilter, find_hardware, find_plans, find_terms
+from planner.services.teams.audit import activities
 from planner.services.teams.teams import user_by_address
 from tests.support.builders import a_node, a_plan
 

@@ -12,11 +12,11 @@ from planner.engine.offers.clauses import Clause
 from planner.engine.offers.schema import Provider
 from planner.engine.rules import check
 from planner.models import ClientReply
-from planner.services import sharing
-from planner.services.client_replies import settle_reply
-from planner.services.link_mail import mail_link
-from planner.services.link_visits import link_by_token
-from planner.services.mail import deliver_waiting
+from planner.services.background.mail import deliver_waiting
+from planner.services.links import sharing
+from planner.services.links.client_replies import settle_reply
+from planner.services.links.link_mail import mail_link
+from planner.services.links.link_visits import link_by_token
 from planner.services.offers.page_content import load_released_proposal
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan

@@ -4,7 +4,7 @@ import pytest
 from django.urls import reverse
 
 from planner.models import ClientReply, Guest
-from planner.services import sharing
+from planner.services.links import sharing
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
 from tests.support.builders import a_node, a_plan

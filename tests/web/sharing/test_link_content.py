@@ -9,9 +9,9 @@ from lxml import html
 
 from planner.engine.designer.quick_start import quick_start
 from planner.models import ShareLink
+from planner.services.links.sharing import link_token
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
-from planner.services.sharing import link_token
 from planner.web.sharing.forms import IS_PLAN_VERSION, IS_PROPOSAL_VERSION
 from tests.support.released_proposals import release_offer
 from tests.web.wizard.pages import visit

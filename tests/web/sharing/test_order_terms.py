@@ -11,7 +11,7 @@ from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Price
 from planner.models import ClientReply
-from planner.services import sharing
+from planner.services.links import sharing
 from planner.services.offers.option_prices import option_prices
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan

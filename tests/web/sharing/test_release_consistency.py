@@ -23,7 +23,7 @@ from planner.engine.documents.proposal.english.pieces import name_for_client
 from planner.engine.documents.proposal.preparation import document, prepare, price_workbook
 from planner.engine.documents.word.writer import write_word
 from planner.engine.offers.schema import Buyer, Migration, MoveCost, MoveWave, Price
-from planner.services import sharing
+from planner.services.links import sharing
 from planner.services.plans.saving import create_plan
 from tests.documents.conftest import example
 from tests.documents.proposal.reading import no_pictures

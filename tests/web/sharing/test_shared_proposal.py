@@ -15,11 +15,11 @@ from planner.engine.offers.prices import total, vat
 from planner.engine.offers.schema import Migration, MoveWave
 from planner.engine.schema import Client
 from planner.models import ClientReply, ShareLink
-from planner.services import sharing
-from planner.services.client_replies import settle_reply
+from planner.services.links import sharing
+from planner.services.links.client_replies import settle_reply
+from planner.services.links.proposal_links import ensure_client_link, proposal_for_link
 from planner.services.offers.page_content import ProposalContent, load_released_proposal
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.proposal_links import ensure_client_link, proposal_for_link
 from planner.services.releases import withdraw_release
 from tests.compatibility.former_wording import former
 from tests.documents.proposal.reading import Html, plain

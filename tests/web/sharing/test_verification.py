@@ -10,7 +10,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner.engine.importers.plan_pdf import MAX_BYTES
-from planner.services import jobs
+from planner.services.background import jobs
 from planner.services.documents import exports, verification
 from planner.services.documents.exports import ExportOptions
 from planner.services.documents.signature import sign_pdf

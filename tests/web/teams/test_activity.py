@@ -7,13 +7,12 @@ import pytest
 
 from planner.engine.schema import Client
 from planner.models import Event
-from planner.services import audit
-from planner.services.audit_verification import first_broken_event
-from planner.services.link_visits import count_view
+from planner.services.background.webhooks import create_webhook, remove_webhook
+from planner.services.links.link_visits import count_view
+from planner.services.links.sharing import create_link
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.sharing import create_link
-from planner.services.teams import teams
-from planner.services.webhooks import create_webhook, remove_webhook
+from planner.services.teams import audit, teams
+from planner.services.teams.audit_verification import first_broken_event
 from tests.support.builders import a_plan
 from tests.web.teams.test_policy import answers
 

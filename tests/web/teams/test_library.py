@@ -14,8 +14,8 @@ from django.utils import timezone
 from planner.engine.core.hardware.components import model_of
 from planner.engine.schema import Certification, Processor
 from planner.models import Event, Guest, LibraryEntry, Membership
-from planner.services import library
 from planner.services.plans.saving import create_plan
+from planner.services.teams import library
 from tests.support.builders import a_nic, a_node, a_plan
 from tests.support.previews import confirm
 

@@ -9,7 +9,7 @@ from planner.engine.rules.policy_file import read_policy
 from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.verdicts import settle_verdicts
-from planner.services.team_policy import policy_of_team
+from planner.services.teams.team_policy import policy_of_team
 from tests.support.builders import example
 
 pytestmark = pytest.mark.django_db

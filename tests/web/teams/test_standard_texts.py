@@ -6,7 +6,7 @@ from django.urls import reverse
 
 from planner.engine.schema import CapacityPolicy
 from planner.models import StandardText
-from planner.services.offer_defaults import new_offer
+from planner.services.offers.offer_defaults import new_offer
 from tests.support.builders import a_node, a_plan
 from tests.support.pages import form_data
 

@@ -7,11 +7,11 @@ import pytest
 from django.utils import timezone
 
 from planner.models import Invitation, Membership, Team, User
+from planner.services.background.webhooks import create_webhook
+from planner.services.links.sharing import create_link
 from planner.services.plans.saving import create_plan
-from planner.services.sharing import create_link
 from planner.services.teams import members, teams
 from planner.services.teams.teams import create_team
-from planner.services.webhooks import create_webhook
 from tests.support.builders import a_plan
 
 PASSWORD = "a sturdy fence 42"

@@ -11,7 +11,7 @@ from planner.engine.documents.printing import build_plan_document
 from planner.engine.importers.cluster_report import new_plan
 from planner.engine.rules import check
 from planner.engine.schema import Witness
-from planner.services.build_records import mark_tasks_complete
+from planner.services.build.build_records import mark_tasks_complete
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.today import become_today, plan_change
 from tests.documents.test_change_plan import INFO

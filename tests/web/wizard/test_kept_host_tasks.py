@@ -5,7 +5,7 @@ from django.urls import reverse
 
 from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.core.text.formatting import date
-from planner.services.project_dates import project_dates
+from planner.services.projects.project_dates import project_dates
 from tests.support.kept_host_input import ESXI_INPUT, ONE_HOST_INPUT
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts, with_older_guests
 from tests.support.stored import now

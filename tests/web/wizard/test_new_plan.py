@@ -10,7 +10,7 @@ from planner.engine.core.hardware.components import model_of
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Certification, Node, StorageArray
 from planner.models import Membership, Plan as PlanRow, Team
-from planner.services.library import save_hardware_models
+from planner.services.teams.library import save_hardware_models
 from planner.web.wizard.steps import WITH_QUESTIONS
 from tests.support.builders import a_plan
 from tests.support.stored import now

@@ -1,0 +1,1 @@
+"""What is recorded during a build: progress, reports and the build workbook."""

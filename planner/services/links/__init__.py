@@ -1,0 +1,1 @@
+"""The links that people without an account open, and what they reply."""

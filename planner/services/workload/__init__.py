@@ -1,0 +1,1 @@
+"""Imported VMs, and the migrations and clusters that are planned from them."""
