@@ -195,7 +195,7 @@ def create_plans(workloads: Sequence[Workload]) -> tuple[dict[str, str], list[st
 
 def report(browser: Browser, plan: str, load: Workload, count: int) -> bool:
     """Print a row for each step of a plan, and return whether all of them are within the limit."""
-    from planner.web.wizard.steps import WITH_QUESTIONS
+    from planner.web.parts.wizard_steps.steps import WITH_QUESTIONS
 
     slugs = [step.slug for step in WITH_QUESTIONS]
     if unknown := ANSWERS.keys() - slugs:

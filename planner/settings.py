@@ -67,15 +67,15 @@ INSTALLED_APPS = [
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
     "django.middleware.csp.ContentSecurityPolicyMiddleware",
-    "planner.web.middleware.ProbeMiddleware",
+    "planner.web.http.middleware.ProbeMiddleware",
     "whitenoise.middleware.WhiteNoiseMiddleware",
-    "planner.web.request_log.RequestLogMiddleware",
+    "planner.web.http.request_log.RequestLogMiddleware",
     "django.middleware.gzip.GZipMiddleware",
-    "planner.web.middleware.JsonRefusalMiddleware",
-    "planner.web.middleware.RequestSizeMiddleware",
+    "planner.web.http.middleware.JsonRefusalMiddleware",
+    "planner.web.http.middleware.RequestSizeMiddleware",
     "django.contrib.sessions.middleware.SessionMiddleware",
     "planner.web.accounts.session_limits.SessionLimitMiddleware",
-    "planner.web.middleware.SlashMiddleware",
+    "planner.web.http.middleware.SlashMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
     "planner.web.accounts.required_factor.RequiredFactorMiddleware",
@@ -99,7 +99,7 @@ TEMPLATES = [
                 "django.template.context_processors.request",
                 "django.contrib.auth.context_processors.auth",
                 "django.contrib.messages.context_processors.messages",
-                "planner.web.http.mail_server",
+                "planner.web.http.requests.mail_server",
             ],
         },
     },
@@ -245,7 +245,7 @@ STORAGES = {
             "directory_permissions_mode": 0o700,
         },
     },
-    "staticfiles": {"BACKEND": "planner.web.static_storage.StaticStorage"},
+    "staticfiles": {"BACKEND": "planner.web.http.static_storage.StaticStorage"},
 }
 _bucket = env_bucket("DOCUMENTS_S3")
 if _bucket:
@@ -286,7 +286,7 @@ SECURE_CONTENT_TYPE_NOSNIFF = True
 SECURE_REDIRECT_EXEMPT = [r"^(healthz|readyz|metrics)$", r"^api/(?!docs)"]
 SECURE_REFERRER_POLICY = "same-origin"
 X_FRAME_OPTIONS = "DENY"
-MESSAGE_STORAGE = "planner.web.message_cookie.MessageStorage"
+MESSAGE_STORAGE = "planner.web.http.message_cookie.MessageStorage"
 SESSION_COOKIE_HTTPONLY = True
 SESSION_COOKIE_AGE = env_int("SESSION_DAYS", 14) * 24 * 3600  # counted from sign-in
 SESSION_IDLE_SECONDS = env_int("SESSION_IDLE_HOURS", 12) * 3600
@@ -310,10 +310,10 @@ LOG_FORMAT = env_choice("LOG_FORMAT", ("text", "json"))
 LOGGING = {
     "version": 1,
     "disable_existing_loggers": False,
-    "filters": {"no_secrets": {"()": "planner.web.request_log.NoSecrets"}},
+    "filters": {"no_secrets": {"()": "planner.web.http.request_log.NoSecrets"}},
     "formatters": {
         "line": {
-            "()": "planner.web.request_log.LineFormatter",
+            "()": "planner.web.http.request_log.LineFormatter",
             "as_json": LOG_FORMAT == "json",
         }
     },

@@ -7,7 +7,7 @@ from typing import Any
 from gunicorn.glogging import Logger
 
 from planner import settings
-from planner.web.request_log import LineFormatter, NoSecrets
+from planner.web.http.request_log import LineFormatter, NoSecrets
 
 
 class ServerLog(Logger):

@@ -17,7 +17,7 @@ from bench.features.jobs import Job
 from clusterwright import Plan, read
 from planner.cli.parser import COMMANDS
 from planner.services.clients.clients import client_key
-from planner.web.navigation import Page
+from planner.web.parts.navigation import Page
 from tests.support.policy import ROUTES
 from tests.support.projects import reloaded
 

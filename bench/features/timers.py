@@ -18,7 +18,7 @@ from bench.features.jobs import Job
 from planner.services.accounts.api_tokens import create_token
 from planner.services.background.jobs import register_worker
 from planner.services.background.worker import Worker, run_batch
-from planner.web.navigation import areas_of
+from planner.web.parts.navigation import areas_of
 
 QUOTE_ROWS = 500
 Times = tuple[float, float]  # of the first call after a save, and of a repeated one

@@ -22,7 +22,7 @@ from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.html import document_context
 from planner.engine.documents.printing import build_plan_document
 from planner.paths import PACKAGE
-from planner.web.document_style import style_address
+from planner.web.http.document_style import style_address
 
 EXAMPLE = PACKAGE / "examples" / "iscsi-2node-2025.json"
 

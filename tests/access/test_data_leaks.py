@@ -11,7 +11,7 @@ from itertools import product
 import pytest
 from django.test import override_settings
 
-from planner.web.request_log import LineFormatter, NoSecrets, access_log
+from planner.web.http.request_log import LineFormatter, NoSecrets, access_log
 from tests.support import world
 from tests.support.api_doors import api_answers, api_refusals
 from tests.support.marks import SETTINGS, marked, text_of

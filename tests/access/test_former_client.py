@@ -22,7 +22,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
 from planner.services.workload import moves
 from planner.services.workload.import_vms import imported_vms
-from planner.web.plan_access import may_see_revision
+from planner.web.parts.plan_access import may_see_revision
 from tests.services.test_validation_files import DATA, REPORT
 from tests.support.cluster_reports import report_bytes
 from tests.support.vm_imports import add_export

@@ -10,7 +10,7 @@ import re
 import openpyxl
 from django.urls import reverse
 
-from planner.web.wizard.steps import tasks_step
+from planner.web.parts.wizard_steps.steps import tasks_step
 from tests.agreement.phrases import (
     days,
     downtime,

@@ -10,7 +10,7 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Vm
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
-from planner.web.grid.sections import BY_SLUG
+from planner.web.parts.grid.sections import BY_SLUG
 from tests.browser.conftest import in_both_modes, sign_in
 from tests.browser.walk import press, save
 from tests.sizing.answer_sets import THREE_NODES

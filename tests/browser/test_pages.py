@@ -10,7 +10,7 @@ from planner.engine.rules import check
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from planner.services.teams import teams
-from planner.web.grid.sections import PLAN_SECTIONS
+from planner.web.parts.grid.sections import PLAN_SECTIONS
 from tests.browser.conftest import barriers, sign_in, violations
 from tests.browser.walk import press, save
 from tests.support.builders import EXAMPLES, example

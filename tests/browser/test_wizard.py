@@ -10,7 +10,7 @@ from planner.engine.designer.quick_start import quick_start
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.wizard.steps import LAST, STEPS, WITH_QUESTIONS
+from planner.web.parts.wizard_steps.steps import LAST, STEPS, WITH_QUESTIONS
 from tests.browser.conftest import barriers, find_message, sign_in
 from tests.browser.walk import choose, download_button, go_to_step, next_button, press
 from tests.support.builders import example

@@ -21,7 +21,7 @@ from planner.engine.designer.changes.planned_changes import (
 )
 from planner.engine.offers.purchases import purchases
 from planner.engine.recommendation import recommend
-from planner.web.wizard.steps import STEPS
+from planner.web.parts.wizard_steps.steps import STEPS
 from tests.change_plan.variations import SURPRISES, variations
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 from tests.support.edits import edited

@@ -5,9 +5,9 @@ from django.http import QueryDict
 
 from planner.engine.core.text.labels import choices
 from planner.engine.importers.column_headers import matching_option
-from planner.web.grid.pasted_rows import read_pasted
-from planner.web.grid.row_paste import paste_into_row_grid
-from planner.web.grid.sections import PLAN_SECTIONS
+from planner.web.parts.grid.pasted_rows import read_pasted
+from planner.web.parts.grid.row_paste import paste_into_row_grid
+from planner.web.parts.grid.sections import PLAN_SECTIONS
 from planner.web.proposal.fields import LISTS, line_form
 from planner.web.teams.company import ContactForm, PaymentForm
 from planner.web.teams.price_list import PriceForm

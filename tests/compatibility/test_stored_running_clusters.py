@@ -23,8 +23,8 @@ from planner.services.offers.storing import read_offer
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project, is_outdated, plan_change
 from planner.services.plans.undo import restore_revision
-from planner.web.grid.list_actions import with_copies
-from planner.web.grid.lists import NODES
+from planner.web.parts.grid.list_actions import with_copies
+from planner.web.parts.grid.lists import NODES
 from tests.support.cluster_reports import report_bytes
 from tests.support.projects import accept, release, reloaded, save
 from tests.support.purchases import ordered, sale_of

@@ -24,7 +24,7 @@ from planner.engine.core.text.subject_labels import subject_label
 from planner.engine.rules import RULES, Level, check
 from planner.engine.rules.problems import problems
 from planner.engine.validation.forecast import ExpectedOutcome, forecast
-from planner.web.findings.fix_links import PlanLinks
+from planner.web.parts.findings.fix_links import PlanLinks
 from tests.support.any_plan import BENT, INVENTED, REAL, for_any
 from tests.support.strategies import houses
 

@@ -17,8 +17,8 @@ from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import change_part, path
 from planner.engine.designer.answering import derive
 from planner.engine.designer.reasons import REASONS
-from planner.web.grid.list_actions import with_copies
-from planner.web.grid.lists import NODES
+from planner.web.parts.grid.list_actions import with_copies
+from planner.web.parts.grid.lists import NODES
 from tests.sizing.answer_sets import THREE_NODES
 
 IQN = "iqn.1991-05.com.microsoft:"

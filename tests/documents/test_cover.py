@@ -16,7 +16,7 @@ from planner.engine.documents.pdf.typesetter import Typesetter
 from planner.engine.documents.word.writer import write_word
 from planner.engine.rules import check
 from planner.engine.schema import Client
-from planner.web.findings.findings import verdict_sentence
+from planner.web.parts.findings.findings import verdict_sentence
 from tests.documents.conftest import INFO, ISSUED, example
 from tests.documents.proposal.reading import no_pictures
 from tests.support.builders import a_plan

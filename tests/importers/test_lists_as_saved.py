@@ -8,7 +8,7 @@ from planner.engine.importers.cluster_report import read_cluster_report
 from planner.engine.importers.hardware_list import FaultyListError, read_hardware
 from planner.engine.importers.left_out import IS_TOTAL
 from planner.engine.importers.server_list import read_servers
-from planner.web.grid import lists
+from planner.web.parts.grid import lists
 from tests.importers.test_no_cell_is_lost import paste_into
 from tests.importers.test_vm_exports import VINFO, read, refusal, sizes
 from tests.importers.test_vm_lists import disks

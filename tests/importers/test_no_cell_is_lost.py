@@ -20,10 +20,10 @@ from planner.engine.importers.import_report import column_name
 from planner.engine.importers.server_list import read_servers
 from planner.engine.importers.vms.physical_servers import read_physical_servers
 from planner.engine.importers.vms.reader import inventory_as_json
-from planner.web.grid import lists
-from planner.web.grid.paste import PasteTarget
-from planner.web.grid.pasted_rows import read_pasted
-from planner.web.grid.row_paste import paste_into_row_grid
+from planner.web.parts.grid import lists
+from planner.web.parts.grid.paste import PasteTarget
+from planner.web.parts.grid.pasted_rows import read_pasted
+from planner.web.parts.grid.row_paste import paste_into_row_grid
 from planner.web.teams.price_list import PriceForm
 from tests.support.builders import a_plan
 from tests.support.generated import count_cases

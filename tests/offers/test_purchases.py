@@ -17,8 +17,8 @@ from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import owned_pieces, pieces
 from planner.engine.offers.purchases import added_purchases, purchases
 from planner.engine.recommendation import recommend
-from planner.web.grid.list_actions import with_copies
-from planner.web.grid.lists import NODES, SWITCHES
+from planner.web.parts.grid.list_actions import with_copies
+from planner.web.parts.grid.lists import NODES, SWITCHES
 from tests.support.any_plan import BENT, INVENTED, for_any
 from tests.support.builders import example
 from tests.support.purchases import answered, client_hardware, for_both_jobs, ordered

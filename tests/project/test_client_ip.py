@@ -4,7 +4,7 @@ from ipaddress import ip_network
 
 import pytest
 
-from planner.web.http import client_address
+from planner.web.http.requests import client_address
 
 PROXIES = [ip_network("10.0.0.0/24"), ip_network("::1")]
 

@@ -10,7 +10,7 @@ from django.test import Client
 from planner.models import ApiToken
 from planner.services.accounts.api_tokens import create_token
 from planner.services.plans.saving import create_plan
-from planner.web.request_log import LineFormatter, NoSecrets, access_log, without_secrets
+from planner.web.http.request_log import LineFormatter, NoSecrets, access_log, without_secrets
 from tests.support.builders import a_plan
 
 

@@ -18,8 +18,8 @@ from planner.engine.importers.vms.column_meanings import MEANINGS
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import CapacityPolicy, Interface, Node, StorageArray, Switch
 from planner.engine.sizing.export_sizing import ExportSizing, NotMeasuredError
-from planner.web.forms.field_factory import FieldFactory
-from planner.web.wizard import summaries
+from planner.web.parts.forms.field_factory import FieldFactory
+from planner.web.parts.wizard_steps import summaries
 from planner.web.wizard.certification import CertificationForm
 from planner.web.wizard.nodes import NodesForm
 from planner.web.wizard.project import ProjectForm

@@ -46,8 +46,8 @@ from planner.paths import PACKAGE
 from planner.services.background import mail
 from planner.services.plans.saving import create_plan
 from planner.web.design.failure_chart import Drawing
-from planner.web.http import file_headers
-from planner.web.request_log import LineFormatter, NoSecrets
+from planner.web.http.request_log import LineFormatter, NoSecrets
+from planner.web.http.requests import file_headers
 from tests.documents.build_steps.powershell_tokens import SINGLE_QUOTES
 from tests.documents.proposal.reading import Html, no_pictures, plain, word_text
 from tests.documents.test_content import a_document

@@ -7,8 +7,8 @@ from planner.engine.analysis.failures.effects import Symptom
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.rules.report import FAULTS
-from planner.web.wizard.finding_steps import step_of
-from planner.web.wizard.steps import STEPS
+from planner.web.parts.wizard_steps.finding_steps import step_of
+from planner.web.parts.wizard_steps.steps import STEPS
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.single_failures import single_failures, unavailable_vms
 

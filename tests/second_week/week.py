@@ -10,7 +10,7 @@ from lxml import html
 from planner.engine.change_plan import change_plan, dated_tasks
 from planner.engine.core.plan import Plan
 from planner.services.projects.project_dates import project_dates
-from planner.web.wizard.steps import tasks_step
+from planner.web.parts.wizard_steps.steps import tasks_step
 from tests.second_week.board import Board, parts_of_change, parts_of_migration
 from tests.second_week.invariants import INVARIANTS
 from tests.second_week.person import Person

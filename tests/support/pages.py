@@ -4,7 +4,7 @@ from html.parser import HTMLParser
 
 from lxml import html
 
-from planner.web.grid.sections import BY_SLUG
+from planner.web.parts.grid.sections import BY_SLUG
 
 
 class _Form(HTMLParser):

@@ -4,7 +4,7 @@ from django import forms
 from django.template.loader import render_to_string
 from lxml import html
 
-from planner.web.forms.fields import ParsedField
+from planner.web.parts.forms.fields import ParsedField
 
 
 def refuse(text):

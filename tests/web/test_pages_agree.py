@@ -16,7 +16,7 @@ from planner.services.offers.finished_tasks import finished_tasks
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.project_schedule import project_schedule
-from planner.web.stages.job import Job
+from planner.web.parts.stages.job import Job
 from tests.support.jobs import client_link, complete_steps, job_at, main_text, open_link, open_page
 from tests.support.orders import Order
 from tests.support.printed_jobs import all_steps, migration

@@ -9,7 +9,7 @@ from django.urls import reverse
 from planner.models import Guest, Team, User
 from planner.services.permissions import allowed_actions
 from planner.services.plans.saving import create_plan
-from planner.web.plan_access import SIGNED_OUT, OpenedPlan, plan_page
+from planner.web.parts.plan_access import SIGNED_OUT, OpenedPlan, plan_page
 from tests.support.builders import a_plan
 
 

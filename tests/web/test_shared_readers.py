@@ -12,8 +12,8 @@ from django.core.exceptions import ValidationError
 
 import planner.web
 from planner.engine.core.text import quantities
+from planner.web.parts.public_links import PublicLinkForm
 from planner.web.proposal.fields import FIELDS
-from planner.web.public_links import PublicLinkForm
 from planner.web.search.views import HardwareForm
 from planner.web.teams.library_forms import DaysForm
 

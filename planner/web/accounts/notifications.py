@@ -8,7 +8,7 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods
 
 from planner.services.background import comment_notifications
-from planner.web.http import PageRequest
+from planner.web.http.requests import PageRequest
 from planner.web.plan.comment_forms import NotificationForm
 
 

@@ -10,7 +10,7 @@ from django.http import HttpResponse
 from django.shortcuts import redirect
 
 from planner.services.accounts import sign_ins, users
-from planner.web.http import PublicRequest, client_address
+from planner.web.http.requests import PublicRequest, client_address
 
 COOKIE = "__Host-setup" if settings.HTTPS else "setup"
 OUTDATED = (

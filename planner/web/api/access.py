@@ -18,9 +18,9 @@ from planner.services.permissions import (
     authorize,
     is_member as is_member,
 )
-from planner.web.http import PageRequest, public_url
-from planner.web.plan_access import OpenedPlan
-from planner.web.rate_limits import longest_wait, within_limit
+from planner.web.http.rate_limits import longest_wait, within_limit
+from planner.web.http.requests import PageRequest, public_url
+from planner.web.parts.plan_access import OpenedPlan
 
 Design = Annotated[
     bool,

@@ -13,7 +13,7 @@ from planner.engine.core.plan import Plan
 from planner.services.plans.comparison import compare_revisions
 from planner.web.api.access import find_plan, log_api_download, refuse
 from planner.web.api.revisions import complete_document
-from planner.web.plan_access import first_revision, may_see_revision, nearest_revision
+from planner.web.parts.plan_access import first_revision, may_see_revision, nearest_revision
 
 router = Router(tags=["Plans"])
 

@@ -10,7 +10,7 @@ from ninja import Schema
 from ninja.errors import ValidationError
 from pydantic import Field
 
-from planner.web.http import public_url
+from planner.web.http.requests import public_url
 
 MAX_PAGE_SIZE = 100  # rows per response
 UNKNOWN_FILTER = "This filter is not recognized. Remove it or correct its name."

@@ -27,7 +27,7 @@ from planner.web.api.access import (
 )
 from planner.web.api.comparison import ValueChange
 from planner.web.api.schemas import gives_file
-from planner.web.build.registers import MAX_BYTES, TOO_LARGE, register_response
+from planner.web.build.build_workbook import MAX_BYTES, TOO_LARGE, register_response
 
 router = Router(tags=["Registers"])
 GIVES_EXCEL = gives_file(CONTENT_TYPES["xlsx"])

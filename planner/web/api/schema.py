@@ -6,7 +6,7 @@ from typing import Any
 from planner.engine import plan_json
 from planner.engine.offers.schema import Offer
 from planner.web.api.schemas import REF, Problem, QuickStartAnswers
-from planner.web.middleware import PROBLEM_TYPES
+from planner.web.http.middleware import PROBLEM_TYPES
 
 REFUSALS = {
     400: "The request body is not valid JSON or a valid form upload.",

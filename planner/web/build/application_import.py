@@ -16,7 +16,7 @@ from planner.engine.schema import Application
 from planner.engine.vm_moves.choices import choices_of
 from planner.engine.vm_moves.groups import matches_any, merge_applications
 from planner.models import Plan as PlanRow
-from planner.web.list_preview import ListPreview
+from planner.web.parts.list_preview import ListPreview
 
 
 def unmatched_names(plan: Plan, patterns: Iterable[str]) -> list[str]:

@@ -23,11 +23,11 @@ from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import save_plan
 from planner.web.build.report_upload import take_report
 from planner.web.build.uploaded_reports import select_report
-from planner.web.findings.plan_pages import plan_page_context
-from planner.web.grid.items import save_from_button
-from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest, read_integer, wants_fragment
-from planner.web.plan_access import OpenedPlan, open_plan, plan_page
+from planner.web.http.requests import PageRequest, read_integer, wants_fragment
+from planner.web.parts.findings.plan_pages import plan_page_context
+from planner.web.parts.grid.items import save_from_button
+from planner.web.parts.grid.undo import message_done
+from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page
 
 MAX_SHOWN = 200  # deviations listed on the page; the rest are only counted
 OLD_REPORT_AGE = datetime.timedelta(days=45)  # the page points out that an older report is old

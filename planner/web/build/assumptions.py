@@ -16,11 +16,11 @@ from planner.engine.core.plan import Plan
 from planner.engine.designer.topics import SORT_TITLES, AssumedTopic, assumed_topics
 from planner.engine.documents.open_questions import OpenQuestion, open_questions
 from planner.services.plans.saving import save_plan
-from planner.web.findings.fix_links import PlanLinks
-from planner.web.grid.items import save_from_button
-from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest
-from planner.web.plan_access import open_plan, plan_page
+from planner.web.http.requests import PageRequest
+from planner.web.parts.findings.fix_links import PlanLinks
+from planner.web.parts.grid.items import save_from_button
+from planner.web.parts.grid.undo import message_done
+from planner.web.parts.plan_access import open_plan, plan_page
 
 
 def suggestions(plan: Plan, questions: Sequence[OpenQuestion]) -> list[AssumedTopic]:

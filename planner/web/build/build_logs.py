@@ -19,10 +19,10 @@ from planner.engine.importers.build_record import (
 from planner.engine.importers.import_report import join_reports
 from planner.services.build import build_records
 from planner.services.build.build_records import KeptRecord, NoRoomError
-from planner.web.forms.upload_form import FilesField, FilesInput, UploadForm
-from planner.web.http import PageRequest
-from planner.web.list_preview import ListPreview
-from planner.web.plan_access import OpenedPlan
+from planner.web.http.requests import PageRequest
+from planner.web.parts.forms.upload_form import FilesField, FilesInput, UploadForm
+from planner.web.parts.list_preview import ListPreview
+from planner.web.parts.plan_access import OpenedPlan
 
 Logs = Sequence[tuple[str, BuildRecord | NoRecordError]]  # with their file names
 

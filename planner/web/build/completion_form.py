@@ -10,7 +10,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.text.formatting import date
 from planner.models import Plan as PlanRow, User
 from planner.services.build.done_tasks import LoggedDayError, correct_done_day, done_tasks
-from planner.web.forms.planned_day import PlannedDayField, ask_about_day
+from planner.web.parts.forms.planned_day import PlannedDayField, ask_about_day
 
 MAX_DAYS_BEFORE_PLAN = 90  # A plan may have been imported after the work began.
 NOT_DONE = "This task is no longer marked as done. Select another one."

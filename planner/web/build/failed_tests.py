@@ -7,7 +7,7 @@ from planner.engine.documents.build_progress import ACCEPTED, FAILED, Task
 from planner.engine.schema.fields import one_line
 from planner.services.build.build_records import mark_tasks_complete
 from planner.web.build.ticks import PostedStep, SeenSteps, StepChangedError, report_changed
-from planner.web.http import PageRequest
+from planner.web.http.requests import PageRequest
 
 # The name of the form's text field, and its error
 TEXT_FIELDS = {

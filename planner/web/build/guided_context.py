@@ -24,9 +24,9 @@ from planner.web.build.shown_steps import (
     shown_groups,
 )
 from planner.web.build.ticks import ALL, PostedStep
-from planner.web.findings.plan_pages import plan_page_context
-from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan
+from planner.web.http.requests import PageRequest
+from planner.web.parts.findings.plan_pages import plan_page_context
+from planner.web.parts.plan_access import OpenedPlan
 
 
 def list_context(

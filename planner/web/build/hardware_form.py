@@ -23,7 +23,7 @@ from planner.engine.schema.field_info import FieldInfo
 from planner.engine.schema.fields import Version
 from planner.services.teams.known_models import KnownModel
 from planner.web.build.question_forms import QuestionForm, ValueInput, wizard_field
-from planner.web.findings.question_list import FormTopic
+from planner.web.parts.findings.question_list import FormTopic
 
 OTHER = "other"  # choice for a model that is not listed
 CATALOG_FIELDS = ("status", "checked_on", "catalog_url")

@@ -13,9 +13,9 @@ from planner.engine.importers.application_list import ApplicationList, read_appl
 from planner.engine.importers.hardware_list import FaultyListError
 from planner.engine.schema import Application
 from planner.web.build.application_import import unmatched_names
-from planner.web.forms.upload_form import UploadForm
 from planner.web.move.forms import MAX_FAULTS, split_at_commas
-from planner.web.own_work import line_field
+from planner.web.parts.forms.upload_form import UploadForm
+from planner.web.parts.own_work import line_field
 
 MAX_MIB = 5  # maximum size of an application list
 MAX_APPLICATIONS = 5000

@@ -10,7 +10,7 @@ from django.http import QueryDict
 from planner.engine.documents.build_steps import BuildStage, Step
 from planner.engine.schema import OwnStep, OwnWork, StepNote
 from planner.engine.schema.work import MAX_STEP_NAME_LENGTH, MAX_TEXT_LENGTH
-from planner.web.own_work import (
+from planner.web.parts.own_work import (
     LIMIT,
     MAX_TITLE_LENGTH,
     WorkForm,

@@ -6,9 +6,9 @@ from typing import NamedTuple
 from planner.engine.documents.open_questions import OpenQuestion
 from planner.engine.documents.open_questions.texts import Owner
 from planner.models import Question
-from planner.web.findings.fix_links import PlanLinks
-from planner.web.findings.question_list import FormTopic, form_topics
-from planner.web.plan_access import OpenedPlan
+from planner.web.parts.findings.fix_links import PlanLinks
+from planner.web.parts.findings.question_list import FormTopic, form_topics
+from planner.web.parts.plan_access import OpenedPlan
 
 
 class LinkChoice(NamedTuple):

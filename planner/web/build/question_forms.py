@@ -28,11 +28,11 @@ from planner.models import Question
 from planner.services.links.client_question_answers import answer_text, class_at, note_text
 from planner.services.links.client_questions import MAX_VALUES, Answer, value_key
 from planner.web.build.question_choices import LinkChoice
-from planner.web.findings.question_list import FormTopic, place_text
-from planner.web.forms.field_factory import NO_PLAN, FieldFactory
-from planner.web.forms.fields import ParsedField, read_list
-from planner.web.grid.empty_addresses import FIELDS as ADDRESSES, FILL
-from planner.web.public_links import PublicLinkForm
+from planner.web.parts.findings.question_list import FormTopic, place_text
+from planner.web.parts.forms.field_factory import NO_PLAN, FieldFactory
+from planner.web.parts.forms.fields import ParsedField, read_list
+from planner.web.parts.grid.empty_addresses import FIELDS as ADDRESSES, FILL
+from planner.web.parts.public_links import PublicLinkForm
 
 LONGEST_QUESTION = 300
 LONGEST_NOTE = 2000

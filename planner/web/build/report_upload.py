@@ -11,10 +11,10 @@ from planner.engine.importers.cluster_report import NotAClusterReportError, repo
 from planner.engine.validation.report_files.reader import NotAReportError
 from planner.services.build import validation
 from planner.services.build.cluster_reports import store_cluster_report
-from planner.web.forms.report_files import REPORT_TYPES, is_json, read_validation_file
-from planner.web.forms.upload_form import UploadForm
-from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan
+from planner.web.http.requests import PageRequest
+from planner.web.parts.forms.report_files import REPORT_TYPES, is_json, read_validation_file
+from planner.web.parts.forms.upload_form import UploadForm
+from planner.web.parts.plan_access import OpenedPlan
 
 DUPLICATE = "This report has already been uploaded."
 REFUSALS = (

@@ -6,8 +6,8 @@ from django.http import Http404, HttpResponse
 from django.views.decorators.http import require_safe
 
 from planner.engine.documents.build_steps.script_folder import script_folder
-from planner.web.http import PageRequest, file_headers
-from planner.web.plan_access import open_plan, plan_page
+from planner.web.http.requests import PageRequest, file_headers
+from planner.web.parts.plan_access import open_plan, plan_page
 
 
 @plan_page

@@ -10,8 +10,8 @@ from django.views.decorators.http import require_http_methods, require_safe
 
 from planner.models import ClusterReport, ValidationFile
 from planner.services.build import validation
-from planner.web.http import PageRequest, file_headers
-from planner.web.plan_access import OpenedPlan, open_plan, plan_page
+from planner.web.http.requests import PageRequest, file_headers
+from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page
 
 
 def select_report[Report: (ValidationFile, ClusterReport)](

@@ -34,11 +34,11 @@ from planner.services.build.cluster_reports import reports_of
 from planner.services.clients.client_change import since_client_change
 from planner.web.build.report_upload import take_report
 from planner.web.build.uploaded_reports import select_report
-from planner.web.findings.findings import LinkedFinding
-from planner.web.findings.fix_links import PlanLinks
-from planner.web.findings.plan_pages import plan_page_context
-from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, open_plan, plan_page
+from planner.web.http.requests import PageRequest
+from planner.web.parts.findings.findings import LinkedFinding
+from planner.web.parts.findings.fix_links import PlanLinks
+from planner.web.parts.findings.plan_pages import plan_page_context
+from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page
 
 # The title and explanation of each group of tests, most urgent first. Tests are grouped by how
 # their results match the forecast, or by the forecast alone if there is no report yet.

@@ -1,5 +1,5 @@
 """The tabs for the Windows Server version, cluster settings, quorum and operations."""
 
-from planner.web.grid.section import tab_view
+from planner.web.parts.grid.section import tab_view
 
 page = tab_view("cluster", "design/cluster.html")

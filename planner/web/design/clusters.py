@@ -17,10 +17,10 @@ from planner.engine.vmware.move_settings import ClusterSplit, SplitBy
 from planner.engine.vmware.split_hardware import hosts_no_longer_kept, kept_equipment
 from planner.services.workload.clusters import create_clusters
 from planner.services.workload.moves import change_settings
-from planner.web.http import PageRequest
+from planner.web.http.recovered_input import take_input
+from planner.web.http.requests import PageRequest
 from planner.web.move.overview import overview_of, page_context
-from planner.web.plan_access import open_plan, plan_page, recoverable_form_page
-from planner.web.recovered_input import take_input
+from planner.web.parts.plan_access import open_plan, plan_page, recoverable_form_page
 
 SPLITS: dict[SplitBy, str] = {
     "cluster": "Source cluster",

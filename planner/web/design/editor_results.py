@@ -6,7 +6,7 @@ from typing import NamedTuple
 from planner.engine.core.plan import Plan
 from planner.web.design.summaries import cluster, networks, servers, storage
 from planner.web.design.summaries.parts import Summary
-from planner.web.grid.lists import VMS
+from planner.web.parts.grid.lists import VMS
 
 # The result is rendered again after each edit, so it is left out for a large plan.
 MAX_NODES = 16

@@ -32,20 +32,20 @@ from planner.services.plans.saving import save_derived_plan, save_plan
 from planner.services.workload.move_overview import is_from_vmware
 from planner.services.workload.moves import change_settings
 from planner.web.design.failure_chart import failure_chart
-from planner.web.grid.items import save_from_button
-from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest
-from planner.web.list_preview import ListPreview, is_confirmed, posted_files, render_preview
+from planner.web.http.recovered_input import take_input
+from planner.web.http.requests import PageRequest
 from planner.web.move.forms import ServersForm, SizingForm
 from planner.web.move.overview import overview_of, page_context
-from planner.web.plan_access import (
+from planner.web.parts.grid.items import save_from_button
+from planner.web.parts.grid.undo import message_done
+from planner.web.parts.list_preview import ListPreview, is_confirmed, posted_files, render_preview
+from planner.web.parts.plan_access import (
     OpenedPlan,
     open_plan,
     plan_page,
     read_version,
     recoverable_form_page,
 )
-from planner.web.recovered_input import take_input
 
 RANKS = ("Lowest cost", "Second lowest", "Third lowest")
 EDITIONS: tuple[Edition, ...] = ("standard", "datacenter")

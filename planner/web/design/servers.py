@@ -1,5 +1,5 @@
 """The tab for node hardware, certification, and values recorded on site."""
 
-from planner.web.grid.section import tab_view
+from planner.web.parts.grid.section import tab_view
 
 page = tab_view("servers", "design/servers.html")

@@ -9,9 +9,9 @@ from django.views.decorators.http import require_http_methods
 
 from planner.engine.core.plan import Plan
 from planner.engine.designer.stages.storage import has_simple_storage
-from planner.web.grid.section import tab_page
-from planner.web.http import PageRequest
-from planner.web.plan_access import recoverable_form_page
+from planner.web.http.requests import PageRequest
+from planner.web.parts.grid.section import tab_page
+from planner.web.parts.plan_access import recoverable_form_page
 
 TYPE = "storage-type"  # the name of the field
 

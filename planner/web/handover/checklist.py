@@ -7,12 +7,12 @@ from django.urls import reverse
 from planner.engine.documents.build_steps.migration.beside_cluster import has_only_tasks
 from planner.models import Action, Plan as PlanRow, Release, User
 from planner.web.build.published_steps import published_release
-from planner.web.frame import Link
-from planner.web.navigation import FINDINGS, QUESTIONS, STEPS, TESTS, VALIDATION
-from planner.web.plan_access import OpenedPlan
-from planner.web.stages.job import Job
-from planner.web.stages.mark import Mark
-from planner.web.stages.page_marks import findings_mark, page_mark, questions_mark
+from planner.web.parts.frame import Link
+from planner.web.parts.navigation import FINDINGS, QUESTIONS, STEPS, TESTS, VALIDATION
+from planner.web.parts.plan_access import OpenedPlan
+from planner.web.parts.stages.job import Job
+from planner.web.parts.stages.mark import Mark
+from planner.web.parts.stages.page_marks import findings_mark, page_mark, questions_mark
 
 
 def clusters_of(opened: OpenedPlan, user: User) -> list[PlanRow]:

@@ -26,9 +26,9 @@ from planner.engine.sizing.measured_use import BASES, measured_uses
 from planner.engine.sizing.node_count import USUAL_RATIOS
 from planner.engine.sizing.prices import DATACENTER, STANDARD, Price
 from planner.engine.vmware.move_settings import CostSettings, MoveSettings, Pools
-from planner.web.forms.fields import ParsedField, amount_field, integer_field, show_number
-from planner.web.forms.part_form import render_unit_label
-from planner.web.forms.upload_form import UploadForm
+from planner.web.parts.forms.fields import ParsedField, amount_field, integer_field, show_number
+from planner.web.parts.forms.part_form import render_unit_label
+from planner.web.parts.forms.upload_form import UploadForm
 
 TYPED_SERVERS = (1, 2, 3)
 COLUMN_BY_FIELD = {"name": "Name", "cores": "Cores", "memory": "Memory GB", "price": "Price"}

@@ -5,7 +5,7 @@ from typing import Any
 from planner.engine.vmware.move_overview import MoveOverview
 from planner.services.workload.move_overview import move_overview
 from planner.services.workload.moves import StoredMove
-from planner.web.plan_access import OpenedPlan
+from planner.web.parts.plan_access import OpenedPlan
 
 
 def overview_of(opened: OpenedPlan) -> tuple[MoveOverview, StoredMove]:

@@ -17,11 +17,11 @@ from planner.services.offers.storing import (
     read_offer,
     save_offer,
 )
-from planner.web.forms.delivery_day import check_delivery
-from planner.web.http import PageRequest
+from planner.web.http.requests import PageRequest
 from planner.web.order.dates import DeliveryForm
 from planner.web.order.order_list import render_page
-from planner.web.plan_access import open_plan, plan_page
+from planner.web.parts.forms.delivery_day import check_delivery
+from planner.web.parts.plan_access import open_plan, plan_page
 
 NO_ORDER = "The date was not saved, because the proposal is no longer accepted."
 CONFLICT = (

@@ -12,13 +12,13 @@ from planner.services.links.proposal_links import versions_of
 from planner.services.links.sharing import TooManyLinksError
 from planner.services.offers.documents import NO_LINK, request_new_dates
 from planner.services.offers.new_dates import OutdatedDatesError, send_dates, unsent_dates
-from planner.web.downloads import start_download
-from planner.web.http import PageRequest
+from planner.web.http.rate_limits import limits_documents
+from planner.web.http.requests import PageRequest
 from planner.web.order.dates import NewDatesForm
 from planner.web.order.order_list import render_page
-from planner.web.plan_access import OpenedPlan, open_plan, plan_page, recoverable_text_page
+from planner.web.parts.downloads import start_download
+from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page, recoverable_text_page
 from planner.web.proposal.send import proposal_or_404
-from planner.web.rate_limits import limits_documents
 
 CHANGED = "The dates have changed since you opened this page. Review them, then publish them."
 

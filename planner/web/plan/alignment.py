@@ -31,9 +31,9 @@ from planner.services.plans.alignment import (
 )
 from planner.services.plans.shared_changes import open_options
 from planner.services.plans.today import is_outdated
-from planner.web.grid.undo import go_back, message_with_undo
-from planner.web.http import PageRequest
-from planner.web.plan_access import open_plan, plan_page, read_version
+from planner.web.http.requests import PageRequest
+from planner.web.parts.grid.undo import go_back, message_with_undo
+from planner.web.parts.plan_access import open_plan, plan_page, read_version
 
 ALIGN = {"workload": align_workload, "title": align_title}
 # Earlier releases titled a new option with the start of the project's title and this suffix.

@@ -14,8 +14,8 @@ from planner.services.links.acceptance_answers import to_review
 from planner.services.links.assumption_review import review_assumptions, with_answers
 from planner.services.links.client_replies import all_replies
 from planner.services.plans.shared_changes import SharedChangeError
-from planner.web.http import PageRequest
-from planner.web.plan_access import open_plan, plan_page
+from planner.web.http.requests import PageRequest
+from planner.web.parts.plan_access import open_plan, plan_page
 
 
 @plan_page

@@ -9,8 +9,8 @@ from django.views.decorators.http import require_POST
 
 from planner.models import Plan as PlanRow, QuestionLink, ShareLink, User
 from planner.services.projects.stages import set_closed
-from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, open_plan, plan_page
+from planner.web.http.requests import PageRequest
+from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page
 
 
 @plan_page

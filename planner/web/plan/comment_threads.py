@@ -7,8 +7,8 @@ from planner.engine.core.grouping import by_key
 from planner.models import Action, Comment, Plan as PlanRow, User
 from planner.services.comments import may_edit, text_with_mentions
 from planner.services.plans.verdicts import report_of
-from planner.web.findings.fix_links import PlanLinks
-from planner.web.grid.comment_targets import (
+from planner.web.parts.findings.fix_links import PlanLinks
+from planner.web.parts.grid.comment_targets import (
     CommentTarget,
 )
 

@@ -15,16 +15,16 @@ from planner.models import Action, Comment, Guest, Plan as PlanRow, User
 from planner.services import comments, mentions
 from planner.services.comments import mention_handles, plan_readers
 from planner.services.outages import if_possible
-from planner.web.findings.plan_pages import plan_page_context
-from planner.web.grid.comment_targets import (
+from planner.web.http.requests import PageRequest, wants_fragment
+from planner.web.parts.findings.plan_pages import plan_page_context
+from planner.web.parts.grid.comment_targets import (
     CommentTarget,
     comment_target_choices,
     parse_comment_target,
 )
-from planner.web.http import PageRequest, wants_fragment
+from planner.web.parts.plan_access import OpenedPlan, open_plan, recoverable_text_page
 from planner.web.plan.comment_forms import CommentForm
 from planner.web.plan.comment_threads import build_threads
-from planner.web.plan_access import OpenedPlan, open_plan, recoverable_text_page
 
 THREADS_PER_PAGE = 30
 THREADS_IN_PANEL = 10

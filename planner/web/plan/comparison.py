@@ -20,10 +20,11 @@ from planner.services.documents import exports
 from planner.services.documents.exports import ExportOptions
 from planner.services.plans.comparison import compare_revisions
 from planner.services.plans.summaries import without_bookkeeping
-from planner.web.downloads import start_download
-from planner.web.findings.plan_pages import plan_page_context
-from planner.web.http import PageRequest
-from planner.web.plan_access import (
+from planner.web.http.rate_limits import limits_documents
+from planner.web.http.requests import PageRequest
+from planner.web.parts.downloads import start_download
+from planner.web.parts.findings.plan_pages import plan_page_context
+from planner.web.parts.plan_access import (
     OpenedPlan,
     first_revision,
     open_plan,
@@ -31,7 +32,6 @@ from planner.web.plan_access import (
     read_requested_revision,
     visible_revisions,
 )
-from planner.web.rate_limits import limits_documents
 
 LINES_PER_PAGE = 200
 MAX_SAVES = 50

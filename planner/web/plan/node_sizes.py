@@ -10,9 +10,9 @@ from planner.engine.core.paths import with_value
 from planner.engine.designer.followed import sizes_made_up_for
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.saving import save_plan
-from planner.web.grid.undo import go_back, message_done
-from planner.web.http import PageRequest
-from planner.web.plan_access import may_see_revision, open_plan, plan_page, read_version
+from planner.web.http.requests import PageRequest
+from planner.web.parts.grid.undo import go_back, message_done
+from planner.web.parts.plan_access import may_see_revision, open_plan, plan_page, read_version
 
 
 @plan_page

@@ -18,11 +18,17 @@ from planner.models import Action
 from planner.services.clients.client_change import without_former_client
 from planner.services.clients.client_choice import CHOICES
 from planner.services.plans.undo import MovedOnError, restore_plan, revision_like
-from planner.web.findings.plan_pages import plan_page_context
-from planner.web.forms.plan_file import PlanFileForm
-from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_version, reopen_plan
+from planner.web.http.requests import PageRequest
+from planner.web.parts.findings.plan_pages import plan_page_context
+from planner.web.parts.forms.plan_file import PlanFileForm
+from planner.web.parts.grid.undo import message_done
+from planner.web.parts.plan_access import (
+    OpenedPlan,
+    open_plan,
+    plan_page,
+    read_version,
+    reopen_plan,
+)
 
 SIGNING_SALT = "plan of a document"
 

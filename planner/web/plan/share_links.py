@@ -14,12 +14,12 @@ from planner.services.links import client_replies, sharing
 from planner.services.links.client_replies import unread_replies
 from planner.services.links.link_mail import mail_link
 from planner.services.links.link_passwords import set_link_password
-from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, open_plan, plan_page
-from planner.web.public_links import extend_any_link, get_share_link_url, take_any_link
-from planner.web.rate_limits import may_email
+from planner.web.http.rate_limits import may_email
+from planner.web.http.requests import PageRequest
+from planner.web.parts.forms.reply_forms import LONGEST
+from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page
+from planner.web.parts.public_links import extend_any_link, get_share_link_url, take_any_link
 from planner.web.sharing.forms import MailLinkForm, NewPasswordForm
-from planner.web.sharing.reply_forms import LONGEST
 
 
 def links_of(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:

@@ -15,11 +15,11 @@ from planner.engine.comparison.changed_values import changed_values
 from planner.models import Plan as PlanRow
 from planner.services.plans.designing import held_back, set_held_since
 from planner.services.plans.saving import save_derived_plan
-from planner.web.findings.change_preview import preview_changes
-from planner.web.grid.items import save_from_button
-from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_version
+from planner.web.http.requests import PageRequest
+from planner.web.parts.findings.change_preview import preview_changes
+from planner.web.parts.grid.items import save_from_button
+from planner.web.parts.grid.undo import message_done
+from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page, read_version
 
 
 @plan_page

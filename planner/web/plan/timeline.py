@@ -19,8 +19,8 @@ from planner.services.offers.history import PriceChange, offer_history
 from planner.services.offers.storing import current_offer
 from planner.services.releases import visible_releases
 from planner.services.teams.audit import FOR_OWNERS, FORMER_MEMBER
-from planner.web.grid.comment_targets import CommentTarget
-from planner.web.plan_access import OpenedPlan
+from planner.web.parts.grid.comment_targets import CommentTarget
+from planner.web.parts.plan_access import OpenedPlan
 
 # What only the audit log knows: the kind and title of an entry, by the event's type or its noun
 LOGGED = {

@@ -23,15 +23,15 @@ from planner.services.plans.today import (
     update_option,
 )
 from planner.services.plans.undo import MovedOnError
-from planner.web.grid.merge_conflicts import (
+from planner.web.http.requests import PageRequest
+from planner.web.parts.grid.merge_conflicts import (
     PREFIX,
     ConflictQuestion,
     conflict_value_text,
     read_conflict_choices,
 )
-from planner.web.grid.undo import message_with_undo
-from planner.web.http import PageRequest
-from planner.web.plan_access import open_plan, plan_page, read_version
+from planner.web.parts.grid.undo import message_with_undo
+from planner.web.parts.plan_access import open_plan, plan_page, read_version
 
 SAVED_AGAIN = "Nothing was changed because a plan was saved again. Review the current values below."
 

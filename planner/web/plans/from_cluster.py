@@ -18,11 +18,11 @@ from planner.engine.validation.report_files.reader import NotAReportError
 from planner.models import Team
 from planner.services.build.cluster_reports import store_cluster_report
 from planner.services.plans.today import create_project
-from planner.web.forms.report_files import REPORT_TYPES, is_json
-from planner.web.forms.team_choice import TeamChoice
-from planner.web.forms.upload_form import UploadForm
-from planner.web.http import PageRequest, file_headers
-from planner.web.plan_access import plan_page
+from planner.web.http.requests import PageRequest, file_headers
+from planner.web.parts.forms.report_files import REPORT_TYPES, is_json
+from planner.web.parts.forms.team_choice import TeamChoice
+from planner.web.parts.forms.upload_form import UploadForm
+from planner.web.parts.plan_access import plan_page
 from planner.web.plans.validation_draft import (
     RunningForm,
     ValidationDraft,

@@ -11,9 +11,9 @@ from django.views.decorators.http import require_POST
 from planner.models import Action, Plan as PlanRow, User
 from planner.services.projects.status import ProjectStatus, WaitingOn
 from planner.services.teams.project_owners import change_owner, possible_owners
-from planner.web.http import PageRequest
+from planner.web.http.requests import PageRequest
+from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page
 from planner.web.plan.next_step import whose_turn
-from planner.web.plan_access import OpenedPlan, open_plan, plan_page
 
 
 def turn_for(user: User, row: PlanRow, status: ProjectStatus) -> str:

@@ -19,8 +19,8 @@ from planner.models import Action, Plan as PlanRow
 from planner.services.clients.client_change import client_names, present_revisions
 from planner.services.plans.copying import design_for_other_clients
 from planner.services.teams import library
-from planner.web.http import PageRequest
-from planner.web.plan_access import open_plan, plan_page
+from planner.web.http.requests import PageRequest
+from planner.web.parts.plan_access import open_plan, plan_page
 
 VMS_OFFERED = 100
 

@@ -17,8 +17,8 @@ from planner.engine.validation.report import ValidationReport
 from planner.models import Team
 from planner.services.build.validation import store_validation_report
 from planner.services.plans.today import create_project
-from planner.web.forms.report_files import read_validation_file
-from planner.web.http import PageRequest
+from planner.web.http.requests import PageRequest
+from planner.web.parts.forms.report_files import read_validation_file
 
 SALT = "validation-report-copy"
 

@@ -27,7 +27,7 @@ from planner.engine.vmware.costs import (
 )
 from planner.engine.vmware.move_overview import MoveOverview
 from planner.engine.vmware.saved_comparison import comparison_in
-from planner.web.forms.fields import ParsedField, amount_field, integer_field, show_number
+from planner.web.parts.forms.fields import ParsedField, amount_field, integer_field, show_number
 
 ASSUMPTIONS = (
     "renewal",

@@ -39,10 +39,10 @@ from planner.services.offers.options import plan_for_offer, plans_of_options
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.workload.move_overview import is_from_vmware
 from planner.services.workload.moves import stored_move
-from planner.web.http import PageRequest
+from planner.web.http.recovered_input import take_input
+from planner.web.http.requests import PageRequest
 from planner.web.proposal.access import OpenedProposal
 from planner.web.proposal.cost_form import CostForm
-from planner.web.recovered_input import take_input
 
 
 @dataclass(frozen=True, slots=True)

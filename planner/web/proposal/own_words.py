@@ -9,7 +9,7 @@ from planner.engine.documents.proposal.english.opening import suggested_opening
 from planner.engine.offers.schema import Offer
 from planner.engine.schema.work import MAX_TEXT_LENGTH
 from planner.services.offers.drafts import Draft
-from planner.web.own_work import text_field
+from planner.web.parts.own_work import text_field
 
 PARAGRAPH = "paragraph_"  # field name prefix, followed by the chapter
 

@@ -8,7 +8,7 @@ from django.http import QueryDict
 from planner.engine.documents.proposal.edits.passages import CHAPTERS
 from planner.engine.offers.schema import MAX_EDITS, Edit, Offer
 from planner.engine.schema.work import MAX_TEXT_LENGTH
-from planner.web.own_work import text_field
+from planner.web.parts.own_work import text_field
 from planner.web.proposal.edit_list import passage_key
 
 

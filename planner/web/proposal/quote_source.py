@@ -11,7 +11,7 @@ from planner.engine.importers.quotes import Quote, SheetDetails
 from planner.engine.importers.table_export import csv_text
 from planner.engine.importers.text_tables import parse_pasted_cells
 from planner.engine.plan_json import adapter
-from planner.web.grid.row_paste import read_uploaded_sheets
+from planner.web.parts.grid.row_paste import read_uploaded_sheets
 
 NO_PDF = (
     "A PDF cannot be read. Ask the distributor for an Excel or .csv file, or copy the table into "

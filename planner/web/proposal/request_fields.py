@@ -8,7 +8,7 @@ from planner.engine.documents.proposal.english.concerns import CONCERNS
 from planner.engine.documents.proposal.english.words import sentence
 from planner.engine.offers.client_request import LEASE_BASIS, MAX_TERM_MONTHS, ClientRequest
 from planner.engine.offers.schema import Offer
-from planner.web.forms.fields import read_count, show_number
+from planner.web.parts.forms.fields import read_count, show_number
 from planner.web.proposal.fields import MONEY, Kind
 
 TERM = Period(

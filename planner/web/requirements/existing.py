@@ -33,12 +33,12 @@ from planner.services.plans.revisions import plan_as_of
 from planner.services.workload.import_vms import add_physical_servers, count_vms
 from planner.services.workload.move_overview import is_from_vmware
 from planner.services.workload.moves import StoredMove, change_settings, stored_move
-from planner.web.grid.items import save_from_button
-from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest
-from planner.web.list_preview import is_confirmed, posted_files, render_preview
+from planner.web.http.requests import PageRequest
 from planner.web.move.overview import overview_of, page_context
-from planner.web.plan_access import OpenedPlan, open_plan, plan_page, read_version
+from planner.web.parts.grid.items import save_from_button
+from planner.web.parts.grid.undo import message_done
+from planner.web.parts.list_preview import is_confirmed, posted_files, render_preview
+from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page, read_version
 from planner.web.requirements.existing_hosts import (
     ALL_HOSTS,
     cluster_totals,

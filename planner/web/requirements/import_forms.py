@@ -23,9 +23,9 @@ from planner.engine.importers.vms.physical_servers import (
 )
 from planner.engine.importers.vms.selection import LEFT_OUT, POWER, ImportChoices, exclusion_check
 from planner.engine.vmware.existing_vms import CountRules
-from planner.web.forms.upload_form import FilesField, FilesInput, UploadForm
-from planner.web.list_preview import posted_files
-from planner.web.rate_limits import within_limit
+from planner.web.http.rate_limits import within_limit
+from planner.web.parts.forms.upload_form import FilesField, FilesInput, UploadForm
+from planner.web.parts.list_preview import posted_files
 
 MAX_RULES = 60  # maximum number of affinity rules listed
 MAX_CLUSTERS = 60  # above this, the values are not real clusters and no filter is offered

@@ -12,7 +12,7 @@ from planner.engine.importers.vms.physical_servers import PhysicalList, physical
 from planner.engine.sizing.totals import rows_from_totals
 from planner.models import Plan as PlanRow
 from planner.services.workload.moves import stored_move
-from planner.web.list_preview import ListPreview
+from planner.web.parts.list_preview import ListPreview
 
 REPLACES_TOTALS = "replaces_totals"
 SIZE_HEADERS = ("vCPUs", "Memory (GiB)", "Disks (GiB)")

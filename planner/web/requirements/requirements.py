@@ -7,7 +7,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import gib, join_names
 from planner.engine.documents.chapters.operations.recovery import recovery_table
 from planner.engine.schema import Vm
-from planner.web.grid.section import tab_view
+from planner.web.parts.grid.section import tab_view
 from planner.web.requirements.workload_figures import workload_figures
 
 

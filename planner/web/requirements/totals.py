@@ -8,7 +8,7 @@ from django import forms
 from planner.engine.core.limits import MAX_VMS
 from planner.engine.core.text import quantities
 from planner.engine.sizing.totals import Totals
-from planner.web.forms.fields import ParsedField, read_count
+from planner.web.parts.forms.fields import ParsedField, read_count
 
 
 def _read_size(quantity: quantities.Quantity, text: str) -> float:

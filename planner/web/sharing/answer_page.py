@@ -20,9 +20,9 @@ from planner.services.links import client_questions
 from planner.services.links.link_visits import count_view
 from planner.services.teams.teams import document_branding
 from planner.web.build.question_forms import AnswerForm
-from planner.web.findings.question_list import FormTopic, group_into_questions
-from planner.web.http import PublicRequest, public_url
+from planner.web.http.requests import PublicRequest, public_url
 from planner.web.link_password import is_unlocked, password_page
+from planner.web.parts.findings.question_list import FormTopic, group_into_questions
 from planner.web.public_pages import PAGE, CountedResponse, not_found_page, public_page
 
 TOO_OFTEN = "You have saved your answers too many times in a short period. Try again in 15 minutes."

@@ -30,13 +30,13 @@ from planner.engine.sizing.prices import DAYS_CURRENT
 from planner.engine.vmware.costs import ITEMS
 from planner.models import ALLOWED, Action, Team
 from planner.services.teams import prices
-from planner.web.forms.fields import ParsedField, read_count, show_number
-from planner.web.grid.row_form import RowForm
-from planner.web.grid.row_grid import RowGrid
-from planner.web.http import PageRequest, file_headers
-from planner.web.plan_access import plan_page, recoverable_form_page
+from planner.web.http.recovered_input import take_input
+from planner.web.http.requests import PageRequest, file_headers
+from planner.web.parts.forms.fields import ParsedField, read_count, show_number
+from planner.web.parts.grid.row_form import RowForm
+from planner.web.parts.grid.row_grid import RowGrid
+from planner.web.parts.plan_access import plan_page, recoverable_form_page
 from planner.web.proposal.cost_sheets import keep_listed_costs
-from planner.web.recovered_input import take_input
 
 
 def _read_day(text: str) -> date:

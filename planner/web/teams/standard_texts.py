@@ -13,12 +13,12 @@ from planner.engine.offers.placeholders import PLACEHOLDERS
 from planner.models import StandardText, Team
 from planner.services.teams import standard_texts
 from planner.services.teams.standard_texts import OWN_TERM_KINDS, Kind
-from planner.web.forms.fields import labeled_errors
-from planner.web.grid.row_form import RowForm
-from planner.web.grid.row_grid import RowGrid
-from planner.web.http import PageRequest
-from planner.web.plan_access import recoverable_form_page
-from planner.web.recovered_input import take_input
+from planner.web.http.recovered_input import take_input
+from planner.web.http.requests import PageRequest
+from planner.web.parts.forms.fields import labeled_errors
+from planner.web.parts.grid.row_form import RowForm
+from planner.web.parts.grid.row_grid import RowGrid
+from planner.web.parts.plan_access import recoverable_form_page
 
 LONGEST = 2000
 

@@ -17,10 +17,10 @@ from planner.engine.vm_moves.appliances import (
 )
 from planner.services.plans.revisions import plan_as_of
 from planner.services.plans.wave_records import started_waves
-from planner.web.grid.items import save_from_button
-from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, read_version
+from planner.web.http.requests import PageRequest
+from planner.web.parts.grid.items import save_from_button
+from planner.web.parts.grid.undo import message_done
+from planner.web.parts.plan_access import OpenedPlan, read_version
 
 
 class ApplianceChoice(NamedTuple):

@@ -10,8 +10,8 @@ from django.http import QueryDict
 from planner.engine.core.dates.working_days import NO_REASON, reason_of
 from planner.engine.core.text.formatting import date
 from planner.engine.schema import ClosedDates
-from planner.web.forms.planned_day import PlannedDayField
-from planner.web.own_work import MAX_TITLE_LENGTH, line_field
+from planner.web.parts.forms.planned_day import PlannedDayField
+from planner.web.parts.own_work import MAX_TITLE_LENGTH, line_field
 
 BOTH_EDITED = "You both changed a closed period, so remove the row that no longer applies."
 

@@ -13,9 +13,9 @@ from planner.engine.designer.questions.answers import Answers
 from planner.engine.designer.questions.project import with_growth
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.sizing.plan_limits import limit_fault
-from planner.web.forms.fields import labeled_errors
+from planner.web.parts.forms.fields import labeled_errors
+from planner.web.parts.wizard_steps.steps import WITH_QUESTIONS, Step
 from planner.web.wizard.step_form import StepForm
-from planner.web.wizard.steps import WITH_QUESTIONS, Step
 
 Form = TypeVar("Form", bound=StepForm)
 DEPENDENT_CHOICES = ("nodes", "card_1_rdma")  # Their defaults depend on earlier steps.

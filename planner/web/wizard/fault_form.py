@@ -12,7 +12,7 @@ from planner.engine.core.paths import path
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Observation
 from planner.engine.schema.health import FaultKind
-from planner.web.forms.fields import DayField
+from planner.web.parts.forms.fields import DayField
 
 MAX_DESCRIPTION = 300
 TICKED_KINDS: tuple[FaultKind, ...] = ("witness_offline", "node_down", "link_down")

@@ -14,8 +14,8 @@ from planner.engine.core.text.formatting import and_list, pluralize
 from planner.engine.rules import Finding, Level, Report
 from planner.engine.rules.causes import group_by_cause
 from planner.engine.rules.problems import Problem, as_problems
-from planner.web.findings.change_preview import ChangePreview
-from planner.web.migration_refusals import migration_refusals
+from planner.web.parts.findings.change_preview import ChangePreview
+from planner.web.parts.migration_refusals import migration_refusals
 
 FAULT_NOUNS = {
     Level.BLOCKER: "blocker",

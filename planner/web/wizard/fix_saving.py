@@ -10,9 +10,9 @@ from planner.services.plans.merging import StaleSaveError
 from planner.services.plans.saving import save_derived_plan, save_plan
 from planner.services.plans.shared_changes import SharedChangeError
 from planner.services.plans.verdicts import Terms
-from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest
-from planner.web.plan_access import open_plan
+from planner.web.http.requests import PageRequest
+from planner.web.parts.grid.undo import message_done
+from planner.web.parts.plan_access import open_plan
 from planner.web.wizard.checks import checks_for, step_for_checks
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.fixes import StepFix, StepFixes

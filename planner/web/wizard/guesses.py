@@ -8,11 +8,11 @@ from planner.engine.designer.assumptions import with_entered
 from planner.engine.documents.open_questions.placeholders import ALL_FACTS
 from planner.services.plans.answers import follow_today
 from planner.services.plans.today import is_outdated
-from planner.web.findings.answer_places import row_for_answers
-from planner.web.grid.items import save_from_button
-from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, open_plan, read_version
+from planner.web.http.requests import PageRequest
+from planner.web.parts.findings.answer_places import row_for_answers
+from planner.web.parts.grid.items import save_from_button
+from planner.web.parts.grid.undo import message_done
+from planner.web.parts.plan_access import OpenedPlan, open_plan, read_version
 
 OUTDATED = "Your answer was not saved because the plan has changed. Review the questions again."
 

@@ -18,12 +18,12 @@ from planner.engine.core.running.health import (
 from planner.engine.rules import Level
 from planner.engine.schema import Observation
 from planner.services.plans.saving import save_derived_plan
-from planner.web.grid.items import save_from_button
-from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, read_version
+from planner.web.http.requests import PageRequest
+from planner.web.parts.forms.switch_form import SwitchForm
+from planner.web.parts.grid.items import save_from_button
+from planner.web.parts.grid.undo import message_done
+from planner.web.parts.plan_access import OpenedPlan, read_version
 from planner.web.wizard.fault_form import FaultForm
-from planner.web.wizard.switch_form import SwitchForm
 
 MAX_FAULTS = 4  # The others are one click away.
 OUTDATED = "Nothing was saved because the plan has changed. Check your answers, and save again."

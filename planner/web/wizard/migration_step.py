@@ -8,13 +8,13 @@ from django.views.decorators.http import require_safe
 
 from planner.engine.change_plan import change_plan
 from planner.engine.documents.open_questions import appliance_question
-from planner.web.http import PageRequest
-from planner.web.migration_refusals import migration_refusals
-from planner.web.plan_access import open_plan, plan_page
-from planner.web.wizard import first_run
+from planner.web.http.requests import PageRequest
+from planner.web.parts.migration_refusals import migration_refusals
+from planner.web.parts.plan_access import open_plan, plan_page
+from planner.web.parts.wizard_steps import first_run
+from planner.web.parts.wizard_steps.step_marks import navigation
+from planner.web.parts.wizard_steps.steps import MIGRATION
 from planner.web.wizard.appliances import appliance_choices
-from planner.web.wizard.navigation import navigation
-from planner.web.wizard.steps import MIGRATION
 from planner.web.wizard.tasks import tasks_context
 
 

@@ -12,7 +12,7 @@ from planner.engine.core.text.quantities import COPY_RATE
 from planner.engine.core.workload.vms import total_load
 from planner.engine.documents.chapters.design.resilience import in_words
 from planner.engine.schema import OwnWork
-from planner.web.forms.fields import ParsedField, read_count
+from planner.web.parts.forms.fields import ParsedField, read_count
 from planner.web.wizard.task_forms import TaskForm
 
 

@@ -15,18 +15,19 @@ from planner.engine.rules import check
 from planner.models import Membership, Plan as PlanRow, Team
 from planner.services.plans.verdicts import verdict_terms
 from planner.services.teams.team_policy import policy_of_team
-from planner.web.http import PageRequest, wants_fragment
-from planner.web.plan_access import recoverable_form_page
-from planner.web.wizard import first_run, saving
+from planner.web.http.requests import PageRequest, wants_fragment
+from planner.web.parts.plan_access import recoverable_form_page
+from planner.web.parts.wizard_steps import first_run
+from planner.web.parts.wizard_steps.step_marks import navigation
+from planner.web.parts.wizard_steps.steps import BEFORE_LAST, FIRST, WITH_QUESTIONS, Step
+from planner.web.wizard import saving
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.fix_saving import read_fix, save_fix
 from planner.web.wizard.fixes import StepFixes
-from planner.web.wizard.navigation import navigation
 from planner.web.wizard.outdated_form import OutdatedForm, read_outdated_form, refuse_live_checks
 from planner.web.wizard.page import live_parts, render_live
 from planner.web.wizard.project import ProjectForm
 from planner.web.wizard.rebasing import rebase
-from planner.web.wizard.steps import BEFORE_LAST, FIRST, WITH_QUESTIONS, Step
 from planner.web.wizard.submission import destination, read_input, wants_to_save
 from planner.web.wizard.uploads import has_upload, start_from_upload
 

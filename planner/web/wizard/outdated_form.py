@@ -13,10 +13,10 @@ from django.utils.text import capfirst
 
 import planner
 from planner.engine.core.plan import Plan
-from planner.web.http import PageRequest, banner_response
+from planner.web.http.requests import PageRequest, banner_response
+from planner.web.parts.wizard_steps.steps import WITH_QUESTIONS, Step
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.project import UPLOADS
-from planner.web.wizard.steps import WITH_QUESTIONS, Step
 from planner.web.wizard.submission import CARRIED, PREVIEWS
 from planner.web.wizard.traffic_table import BOX_PREFIX
 

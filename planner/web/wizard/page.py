@@ -10,14 +10,14 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import existing_hosts
 from planner.engine.rules import Report
 from planner.engine.sizing.node_count import site_count
-from planner.web.http import PageRequest
+from planner.web.http.requests import PageRequest
+from planner.web.parts.wizard_steps.differences import NO_CHANGE, differences
+from planner.web.parts.wizard_steps.steps import Step
 from planner.web.requirements.workload_figures import workload_figures
 from planner.web.wizard.checks import checks_for, step_for_checks
-from planner.web.wizard.differences import NO_CHANGE, differences
 from planner.web.wizard.draft import Draft
 from planner.web.wizard.nodes import NodesForm
 from planner.web.wizard.outdated_form import form_version
-from planner.web.wizard.steps import Step
 from planner.web.wizard.workload import WorkloadForm
 
 

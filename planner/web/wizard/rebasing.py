@@ -9,9 +9,9 @@ from typing import Any, NamedTuple
 
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
+from planner.web.parts.wizard_steps.steps import Step
 from planner.web.wizard.row_table import RowTable
 from planner.web.wizard.step_form import StepForm
-from planner.web.wizard.steps import Step
 
 
 class Rebased(NamedTuple):

@@ -6,10 +6,10 @@ from typing import Any
 from django.urls import reverse
 
 from planner.models import Plan as PlanRow
-from planner.web.http import PageRequest
-from planner.web.leaving import requested_url
-from planner.web.recovered_input import take_input
-from planner.web.wizard.steps import LAST, Step, steps_for
+from planner.web.http.leaving import requested_url
+from planner.web.http.recovered_input import take_input
+from planner.web.http.requests import PageRequest
+from planner.web.parts.wizard_steps.steps import LAST, Step, steps_for
 
 PREVIEWS = ("check", "add_size", "fix")  # the buttons that save nothing
 # The fields that are carried through a review or a question.

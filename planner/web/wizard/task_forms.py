@@ -16,8 +16,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.typed_times import read_minutes
 from planner.engine.schema import OwnTask, OwnWork, TaskEdit
 from planner.engine.schema.work import MAX_MINUTES
-from planner.web.forms.fields import ParsedField
-from planner.web.own_work import (
+from planner.web.parts.forms.fields import ParsedField
+from planner.web.parts.own_work import (
     LIMIT,
     MAX_TITLE_LENGTH,
     WorkForm,

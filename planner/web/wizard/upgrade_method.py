@@ -22,9 +22,9 @@ from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan
 from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.designer.changes.planned_changes import ChangeError
-from planner.web.http import PageRequest
-from planner.web.own_work import save_work
-from planner.web.plan_access import open_plan, plan_page
+from planner.web.http.requests import PageRequest
+from planner.web.parts.own_work import save_work
+from planner.web.parts.plan_access import open_plan, plan_page
 
 SAVED = {
     "in_place": "The nodes will be upgraded in place.",

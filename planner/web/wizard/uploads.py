@@ -16,7 +16,7 @@ from planner.engine.designer.answering import answers_of
 from planner.engine.designer.questions.room_limits import why_rooms_are_fixed
 from planner.engine.designer.questions.rooms import with_rooms
 from planner.models import Team
-from planner.web.http import PageRequest
+from planner.web.http.requests import PageRequest
 from planner.web.plans.from_cluster import ClusterForm, start_from_report
 from planner.web.plans.from_export import NewPlanForm, start_from_export
 from planner.web.wizard.project import UPLOADS, ProjectForm

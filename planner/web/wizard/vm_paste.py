@@ -5,8 +5,8 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from planner.engine.core.text.quantities import Quantity
-from planner.web.grid.lists import VMS
-from planner.web.grid.pasted_rows import PastedRows, read_pasted
+from planner.web.parts.grid.lists import VMS
+from planner.web.parts.grid.pasted_rows import PastedRows, read_pasted
 
 # The grid's key for each of the table's columns.
 GRID_KEYS = {

@@ -16,11 +16,11 @@ from planner.engine.designer.changes.answered_facts import with_answers
 from planner.engine.schema import Vm, VmDisk
 from planner.models import Action
 from planner.services.plans.today import today_of
-from planner.web.grid.items import save_from_button
-from planner.web.grid.undo import message_done
-from planner.web.http import PageRequest
-from planner.web.plan_access import OpenedPlan, open_plan, read_version, recoverable_form_page
-from planner.web.recovered_input import take_input
+from planner.web.http.recovered_input import take_input
+from planner.web.http.requests import PageRequest
+from planner.web.parts.grid.items import save_from_button
+from planner.web.parts.grid.undo import message_done
+from planner.web.parts.plan_access import OpenedPlan, open_plan, read_version, recoverable_form_page
 from planner.web.wizard.volume_table import NOT_KNOWN
 
 FACT = FACT_BY_KEY["vm-volumes"]

@@ -18,10 +18,10 @@ from planner.services.plans.shared_changes import lock_project
 from planner.services.plans.started_waves import wave_progress
 from planner.services.plans.wave_records import add_moved_vms
 from planner.services.projects.project_dates import project_dates
-from planner.web.http import PageRequest
-from planner.web.own_work import render_form, save_form
-from planner.web.plan_access import OpenedPlan, open_plan, recoverable_form_page, version_seen
-from planner.web.stale_work import current_form
+from planner.web.http.requests import PageRequest
+from planner.web.parts.own_work import render_form, save_form
+from planner.web.parts.plan_access import OpenedPlan, open_plan, recoverable_form_page, version_seen
+from planner.web.parts.stale_work import current_form
 from planner.web.wizard.task_editing import tasks_url
 from planner.web.wizard.wave_form import WaveForm
 

@@ -21,8 +21,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import date, join_names, storage_size
 from planner.engine.schema import OwnWork
 from planner.services.plans.started_waves import WaveProgress
-from planner.web.forms.planned_day import PlannedDayField
-from planner.web.own_work import WorkForm
+from planner.web.parts.forms.planned_day import PlannedDayField
+from planner.web.parts.own_work import WorkForm
 
 VM_PREFIX = "vm:"
 NEW_WAVE = "new"  # The other choices are task keys.

@@ -16,9 +16,9 @@ from planner.engine.schema import MaintenanceWindow, OwnWork
 from planner.engine.schema.work import MAX_CLOSED_DATES
 from planner.models import Team
 from planner.services.teams.holidays import default_region
-from planner.web.forms.fields import ParsedField, labeled_errors, show_number
-from planner.web.forms.holiday_fields import ask_for_holidays, clean_holidays
-from planner.web.forms.planned_day import PlannedDayField
+from planner.web.parts.forms.fields import ParsedField, labeled_errors, show_number
+from planner.web.parts.forms.holiday_fields import ask_for_holidays, clean_holidays
+from planner.web.parts.forms.planned_day import PlannedDayField
 from planner.web.wizard.closed_periods import (
     PeriodForm,
     PeriodTexts,

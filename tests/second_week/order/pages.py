@@ -8,8 +8,8 @@ from django.test import Client, RequestFactory
 from lxml import html
 
 from planner.services.links.proposal_links import client_links
-from planner.web.public_links import get_share_link_url
-from planner.web.wizard.steps import tasks_step
+from planner.web.parts.public_links import get_share_link_url
+from planner.web.parts.wizard_steps.steps import tasks_step
 from tests.support.projects import reloaded
 from tests.web.wizard.pages import text_of
 

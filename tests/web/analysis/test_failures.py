@@ -12,7 +12,7 @@ from planner.engine.analysis.failures import components_of
 from planner.engine.analysis.failures.components import KINDS
 from planner.engine.schema import LiveMigration, Quorum, RecoveryGroup, Site, Witness
 from planner.services.plans.saving import create_plan
-from planner.web.failure_selection import GROUPS
+from planner.web.parts.failure_selection import GROUPS
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -13,10 +13,10 @@ from planner.engine.schema import AcceptedFinding
 from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.findings.findings import fold_findings
-from planner.web.findings.fix_buttons import fix_buttons_for
-from planner.web.findings.fix_links import PlanLinks
-from planner.web.findings.question_list import form_topics
+from planner.web.parts.findings.findings import fold_findings
+from planner.web.parts.findings.fix_buttons import fix_buttons_for
+from planner.web.parts.findings.fix_links import PlanLinks
+from planner.web.parts.findings.question_list import form_topics
 from tests.support.builders import a_nic, a_node, a_plan, example
 from tests.support.pages import form_data, forms_of, texts
 

@@ -11,7 +11,7 @@ from planner.engine.designer.reasons import REASONS
 from planner.engine.schema import Assumption, Client
 from planner.models import Membership
 from planner.services.plans.saving import create_plan, save_plan
-from planner.web.findings.fix_links import PlanLinks
+from planner.web.parts.findings.fix_links import PlanLinks
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import example
 from tests.web.wizard.pages import visit

@@ -26,8 +26,8 @@ from planner.services.documents.production import revision_content
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan
-from planner.web.document_response import document_name
-from planner.web.rate_limits import TOO_MANY
+from planner.web.http.rate_limits import TOO_MANY
+from planner.web.parts.document_response import document_name
 from tests.conftest import PASSWORD
 from tests.support.builders import a_plan
 from tests.support.jobs import open_page

@@ -11,7 +11,7 @@ from planner.engine.designer.answering import derive
 from planner.engine.schema import Certification, Processor
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.teams import library
-from planner.web.findings.question_list import hardware_questions
+from planner.web.parts.findings.question_list import hardware_questions
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import a_nic, a_node, a_plan
 from tests.support.pages import form_data

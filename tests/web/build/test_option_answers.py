@@ -15,8 +15,8 @@ from planner.services.links import client_questions
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
-from planner.web.findings.fix_links import PlanLinks
-from planner.web.findings.question_list import form_topics
+from planner.web.parts.findings.fix_links import PlanLinks
+from planner.web.parts.findings.question_list import form_topics
 from tests.support.builders import example
 from tests.support.pages import form_data
 from tests.support.projects import accept, release, reloaded

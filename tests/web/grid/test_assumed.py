@@ -15,7 +15,7 @@ from planner.engine.schema import Assumption
 from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.grid.sections import PLAN_SECTIONS
+from planner.web.parts.grid.sections import PLAN_SECTIONS
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import example
 from tests.support.pages import form_data, tab_url

@@ -9,9 +9,9 @@ from django.utils.html import strip_tags
 
 from planner.engine.schema import Site, Vm
 from planner.services.plans.saving import create_plan
-from planner.web.forms.field_groups import FieldGroup, arrange_fields
-from planner.web.navigation import DETAILS
-from planner.web.wizard.steps import BY_SLUG
+from planner.web.parts.forms.field_groups import FieldGroup, arrange_fields
+from planner.web.parts.navigation import DETAILS
+from planner.web.parts.wizard_steps.steps import BY_SLUG
 from tests.support.builders import a_node, a_plan, example
 from tests.support.pages import form_data, tab_url
 from tests.support.stored import now

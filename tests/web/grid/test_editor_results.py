@@ -10,8 +10,8 @@ from planner.engine.schema import Vm, Volume
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.design.editor_results import MAX_VM_ROWS
-from planner.web.grid.introductions import INTRODUCTIONS
-from planner.web.grid.sections import PLAN_SECTIONS
+from planner.web.parts.grid.introductions import INTRODUCTIONS
+from planner.web.parts.grid.sections import PLAN_SECTIONS
 from tests.support.builders import a_node, a_plan, a_switch, example, storage
 from tests.support.pages import form_data, tab_url
 

@@ -16,7 +16,7 @@ from planner.engine.schema import AcceptedFinding, CapacityPolicy
 from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.grid.section_page import MEMORY_RULES, QUESTIONS_SHOWN
+from planner.web.parts.grid.section_page import MEMORY_RULES, QUESTIONS_SHOWN
 from tests.support.builders import a_node, a_plan, a_vm, example
 from tests.support.edits import edited
 from tests.support.pages import form_data, tab_url

@@ -38,17 +38,17 @@ from planner.engine.schema import (
     Volume,
 )
 from planner.engine.schema.fields import normalize_address
-from planner.web.forms.field_factory import LONGEST_LINE
-from planner.web.forms.fields import (
+from planner.web.parts.forms.field_factory import LONGEST_LINE
+from planner.web.parts.forms.fields import (
     read_list,
     read_name,
     read_names,
     read_whole,
     show_number,
 )
-from planner.web.forms.part_form import PartForm
-from planner.web.grid.blocks import Block
-from planner.web.grid.sections import PLAN_SECTIONS
+from planner.web.parts.forms.part_form import PartForm
+from planner.web.parts.grid.blocks import Block
+from planner.web.parts.grid.sections import PLAN_SECTIONS
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm
 from tests.web.wizard.pages import IN_PROJECT_STEP
 

@@ -8,7 +8,7 @@ from planner.engine.schema import Processor
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.grid.sections import PLAN_SECTIONS
+from planner.web.parts.grid.sections import PLAN_SECTIONS
 from tests.support.builders import a_node, a_plan
 from tests.support.pages import form_data, tab_url
 

@@ -23,9 +23,9 @@ from planner.engine.schema import (
 )
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
-from planner.web.grid import grid, page_grid
-from planner.web.grid.list_actions import copy_network_layout, fill_down, with_copies
-from planner.web.grid.lists import NICS, VMS, VMS as VM_GRID
+from planner.web.parts.grid import grid, page_grid
+from planner.web.parts.grid.list_actions import copy_network_layout, fill_down, with_copies
+from planner.web.parts.grid.lists import NICS, VMS, VMS as VM_GRID
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm, an_interface
 from tests.support.kept_hosts import three_esxi_hosts
 from tests.support.pages import form_data, tab_url

@@ -11,11 +11,11 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.importers.text_tables import parse_pasted_cells
 from planner.engine.schema import Nic, Site, Storage, Vm, VmDisk, Volume
 from planner.services.plans.saving import create_plan
-from planner.web.grid.grid import MAX_ROWS
-from planner.web.grid.grid_cells import find_usual_value
-from planner.web.grid.list_actions import copy_network_layout, with_copies
-from planner.web.grid.lists import NODES
-from planner.web.grid.sections import PLAN_SECTIONS
+from planner.web.parts.grid.grid import MAX_ROWS
+from planner.web.parts.grid.grid_cells import find_usual_value
+from planner.web.parts.grid.list_actions import copy_network_layout, with_copies
+from planner.web.parts.grid.lists import NODES
+from planner.web.parts.grid.sections import PLAN_SECTIONS
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -11,7 +11,7 @@ from django.utils import timezone
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.grid.page_form import PageForm
+from planner.web.parts.grid.page_form import PageForm
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface
 from tests.support.pages import form_data, tab_url
 

@@ -3,9 +3,9 @@
 import pytest
 from django.http import QueryDict
 
-from planner.web.grid.pasted_headers import column_labels, match_headers
-from planner.web.grid.row_paste import paste_into_row_grid
-from planner.web.grid.sections import PLAN_SECTIONS
+from planner.web.parts.grid.pasted_headers import column_labels, match_headers
+from planner.web.parts.grid.row_paste import paste_into_row_grid
+from planner.web.parts.grid.sections import PLAN_SECTIONS
 from planner.web.teams.price_list import PriceForm
 
 GRIDS = [spec for section in PLAN_SECTIONS for spec in section.grids]

@@ -10,9 +10,9 @@ from planner.engine.schema import Storage, VmDisk, Volume
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.grid import lists, storage_lists
-from planner.web.grid.matrix_paste import paste_into_matrix
-from planner.web.grid.paste import paste_into_grid
+from planner.web.parts.grid import lists, storage_lists
+from planner.web.parts.grid.matrix_paste import paste_into_matrix
+from planner.web.parts.grid.paste import paste_into_grid
 from tests.support.builders import a_node, a_plan, a_vm
 from tests.support.pages import form_data, tab_url
 

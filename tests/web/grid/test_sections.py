@@ -13,8 +13,8 @@ from planner.engine.schema import AcceptedFinding, ClusterAddress, Network
 from planner.models import Membership, Plan as PlanRow, User
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import plan_of, snapshot
-from planner.web.grid.sections import PLAN_SECTIONS
-from planner.web.navigation import areas_of
+from planner.web.parts.grid.sections import PLAN_SECTIONS
+from planner.web.parts.navigation import areas_of
 from tests.conftest import PASSWORD
 from tests.support.builders import EXAMPLES, a_plan, example
 from tests.support.generated import EXHAUSTIVE, select_cases

@@ -11,7 +11,7 @@ from planner.paths import ROOT
 from planner.services.plans.today import create_project
 from planner.web.guide.help_links import SECTIONS, help_url
 from planner.web.guide.views import Heading, as_page, user_guide
-from planner.web.navigation import areas_of, trail_to
+from planner.web.parts.navigation import areas_of, trail_to
 from tests.support.builders import a_plan, example
 
 MARKDOWN = """# Guide

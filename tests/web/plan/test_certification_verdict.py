@@ -12,7 +12,7 @@ from planner.engine.documents.chapters.design.summary_verdict import verdict_box
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.services.plans.saving import create_plan
-from planner.web.findings.findings import build_plan_heading
+from planner.web.parts.findings.findings import build_plan_heading
 from tests.documents.conftest import INFO
 from tests.support.running import running_cluster
 from tests.support.stages import summaries

@@ -14,8 +14,8 @@ from planner.engine.documents.chapters.design.verdict_reason import supported_se
 from planner.engine.rules import check
 from planner.engine.rules.problems import problems
 from planner.services.plans.saving import create_plan
-from planner.web.findings.fix_links import PlanLinks
-from planner.web.findings.open_questions import questions_of
+from planner.web.parts.findings.fix_links import PlanLinks
+from planner.web.parts.findings.open_questions import questions_of
 from tests.support.client_designs import client_design
 
 pytestmark = pytest.mark.django_db

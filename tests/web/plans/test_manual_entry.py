@@ -12,7 +12,7 @@ from planner.engine.designer.answering import derive
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.grid.sections import PLAN_SECTIONS
+from planner.web.parts.grid.sections import PLAN_SECTIONS
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.pages import form_data
 from tests.web.wizard.pages import open_step

@@ -18,9 +18,9 @@ from planner.models import Guest, Membership, Plan as PlanRow, Team, User
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.findings.findings import fold_findings
-from planner.web.findings.fix_links import PlanLinks
-from planner.web.forms import plan_file
+from planner.web.parts.findings.findings import fold_findings
+from planner.web.parts.findings.fix_links import PlanLinks
+from planner.web.parts.forms import plan_file
 from tests.conftest import PASSWORD
 from tests.support.builders import EXAMPLES, a_node, a_plan, example
 

@@ -28,7 +28,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project, plan_change
 from planner.services.projects.project_schedule import project_schedule
 from planner.services.projects.stages import enter_stage, set_closed
-from planner.web.public_links import get_share_link_url
+from planner.web.parts.public_links import get_share_link_url
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_dates import SATURDAYS, migration
 from tests.change_plan.test_replication import replaced

@@ -12,7 +12,7 @@ from planner.engine.schema import Processor, Storage, StorageArray
 from planner.models import CompanyDetails
 from planner.services.offers.offer_defaults import new_offer
 from planner.services.teams.prices import price_list
-from planner.web.grid.row_paste import paste_into_row_grid
+from planner.web.parts.grid.row_paste import paste_into_row_grid
 from planner.web.teams.price_list import PriceForm
 from tests.support.builders import a_node, a_plan
 from tests.support.pages import form_data

@@ -9,7 +9,7 @@ from lxml import html
 
 from planner.engine import plan_json
 from planner.models import Plan as PlanRow
-from planner.web.wizard.steps import LAST, WITH_QUESTIONS
+from planner.web.parts.wizard_steps.steps import LAST, WITH_QUESTIONS
 from tests.support.builders import EXAMPLES
 
 STEPS = tuple(step.slug for step in WITH_QUESTIONS)

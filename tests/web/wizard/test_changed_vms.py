@@ -10,7 +10,7 @@ from planner.engine.change_plan.new_cluster.dropped_vms import dropped_vms
 from planner.engine.core.running.guessed_hardware import guessed_hardware, guessed_volumes
 from planner.engine.core.workload.vm_origins import new_rows, new_vm_count
 from planner.services.plans.today import become_today, create_project
-from planner.web.grid.sections import BY_SLUG
+from planner.web.parts.grid.sections import BY_SLUG
 from tests.change_plan.replacements import offline_move
 from tests.support.pages import form_data
 from tests.support.projects import reloaded, save

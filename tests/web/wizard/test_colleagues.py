@@ -7,8 +7,8 @@ from django.urls import reverse
 
 from planner.services import comments
 from planner.services.plans.presence import other_viewers
-from planner.web.grid.sections import BY_SLUG
-from planner.web.wizard.steps import WITH_QUESTIONS
+from planner.web.parts.grid.sections import BY_SLUG
+from planner.web.parts.wizard_steps.steps import WITH_QUESTIONS
 
 pytestmark = pytest.mark.django_db
 

@@ -5,7 +5,7 @@ import pytest
 from planner.engine.designer.quick_start import quick_start
 from planner.models import Nic
 from planner.services.plans.stored_plan import snapshot
-from planner.web.wizard.steps import WITH_QUESTIONS
+from planner.web.parts.wizard_steps.steps import WITH_QUESTIONS
 from tests.web.wizard.designs import (
     DESIGNS,
     answer_file,

@@ -7,7 +7,7 @@ import clusterwright
 from planner.engine.change_plan import change_plan
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
-from planner.web.wizard.steps import tasks_step
+from planner.web.parts.wizard_steps.steps import tasks_step
 from tests.change_plan.migrations import warnings
 from tests.change_plan.test_even_waves import as_stored, to_new_servers
 from tests.change_plan.test_retired_appliances import (

@@ -8,10 +8,10 @@ import pytest
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import RULES, Level, check
 from planner.engine.schema import AcceptedFinding
-from planner.web.wizard import summaries
-from planner.web.wizard.finding_steps import BY_RULE, step_of
-from planner.web.wizard.navigation import navigation
-from planner.web.wizard.steps import BY_SLUG, FIRST, LAST, STEPS
+from planner.web.parts.wizard_steps import summaries
+from planner.web.parts.wizard_steps.finding_steps import BY_RULE, step_of
+from planner.web.parts.wizard_steps.step_marks import navigation
+from planner.web.parts.wizard_steps.steps import BY_SLUG, FIRST, LAST, STEPS
 from tests.support.builders import example
 from tests.support.client_designs import client_design
 from tests.web.wizard.pages import open_step

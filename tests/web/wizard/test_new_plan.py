@@ -11,7 +11,7 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Certification, Node, StorageArray
 from planner.models import Membership, Plan as PlanRow, Team
 from planner.services.teams.library import save_hardware_models
-from planner.web.wizard.steps import WITH_QUESTIONS
+from planner.web.parts.wizard_steps.steps import WITH_QUESTIONS
 from tests.support.builders import a_plan
 from tests.support.stored import now
 from tests.web.wizard.pages import STEPS, open_step, visit

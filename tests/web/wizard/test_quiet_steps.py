@@ -5,7 +5,7 @@ from django.urls import reverse
 
 from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
-from planner.web.navigation import DETAILS
+from planner.web.parts.navigation import DETAILS
 from tests.support.jobs import open_page, three_nic_plan
 from tests.web.wizard.pages import browser_of, open_step
 

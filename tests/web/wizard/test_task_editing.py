@@ -13,7 +13,7 @@ from planner.models import Membership, Plan as PlanRow, Review
 from planner.services.approval import answer_review, approvals, request_review
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project
-from planner.web.wizard.steps import tasks_step
+from planner.web.parts.wizard_steps.steps import tasks_step
 from tests.change_plan.own_work import LARGE_NODE, SMALL_NODE, improved, with_work
 from tests.change_plan.test_tasks import more_memory, sound
 from tests.support.edits import edited

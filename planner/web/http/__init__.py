@@ -1,0 +1,1 @@
+"""Middleware, errors, rate limits and other code about requests as such."""

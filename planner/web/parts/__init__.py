@@ -1,0 +1,1 @@
+"""What several pages share: the frame, access to a plan, grids, forms and findings."""
