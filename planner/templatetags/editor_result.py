@@ -4,7 +4,7 @@ from django import template
 from django.template import Context
 from django.template.loader import render_to_string
 
-from planner.web.design.editor_results import excerpt_of
+from planner.web.design.details.editor_results import excerpt_of
 
 register = template.Library()
 

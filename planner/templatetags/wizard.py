@@ -12,10 +12,10 @@ from planner.engine.rules import Finding
 from planner.engine.schema import OwnWork
 from planner.models import Action, Plan as PlanRow
 from planner.services.permissions import allowed_actions
+from planner.web.design.tasks.task_editing import tasks_url
+from planner.web.design.tasks.work_calendar import describe_period
 from planner.web.parts.findings.fix_links import PlanLinks
 from planner.web.parts.wizard_steps.steps import Step, steps_for
-from planner.web.wizard.task_editing import tasks_url
-from planner.web.wizard.work_calendar import describe_period
 
 register = template.Library()
 register.filter(and_list)

@@ -14,7 +14,7 @@ from planner.engine.offers.margin import cost_key
 from planner.models import ClientReply, Plan as PlanRow
 from planner.services.accounts.api_tokens import create_token
 from planner.services.offers.options import add_option
-from planner.web.wizard.workload import Row
+from planner.web.design.workload.workload import Row
 from tests.agreement import documents, pages
 from tests.agreement.extras import VMS, Job, design, extras, kind_of, stored, terabytes
 from tests.agreement.phrases import number, plain

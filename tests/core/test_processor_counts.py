@@ -5,7 +5,7 @@ import pytest
 from planner.engine.core.text.processor_counts import processor_count
 from planner.engine.designer.questions.server_texts import server
 from planner.engine.importers.server_list import read_servers
-from planner.web.wizard.server_cells import COLUMNS, split_description
+from planner.web.design.nodes.server_cells import COLUMNS, split_description
 
 KIT = "Intel Xeon-Gold 6248R (3.0GHz/24-core/205W) FIO Processor Kit for HPE ProLiant DL360 Gen10"
 

@@ -38,9 +38,9 @@ from planner.services.plans.designing import held_back
 from planner.services.plans.saving import create_plan, save_derived_plan, save_edit, save_plan
 from planner.services.plans.undo import undo_save
 from planner.services.workload.import_vms import save_import
+from planner.web.design.review.design_changes import describe_design
 from planner.web.parts.grid.list_actions import with_copies
 from planner.web.parts.grid.lists import NODES
-from planner.web.wizard.design_changes import describe_design
 from tests.support.builders import EXAMPLES, example
 from tests.support.generated import count_cases
 from tests.support.kept_hosts import ONE_HOST

@@ -6,7 +6,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.designer.design import design
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.deal.interim_licenses import interim_packs
-from planner.web.wizard.licenses import license_cost
+from planner.web.design.nodes.licenses import license_cost
 
 SERVER = "2 x 8 cores, 128 GB"
 

@@ -12,7 +12,7 @@ from planner.engine.designer.changes.new_volumes import successor_sizes
 from planner.engine.designer.questions.volumes import volume_rows
 from planner.engine.recommendation import recommend
 from planner.engine.rules import Level, check
-from planner.web.wizard.storage import StorageForm
+from planner.web.design.storage.storage import StorageForm
 from tests.designer.test_client_facts import volumes
 from tests.support.purchases import answered
 from tests.support.running import running_cluster

@@ -14,8 +14,8 @@ from planner.engine.designer.networks.port_traffic import missing_traffic
 from planner.engine.importers.cluster_report.as_read import new_plan
 from planner.engine.offers.pieces import pieces
 from planner.engine.rules import Level, check
+from planner.web.design.wizard.draft import Draft
 from planner.web.parts.wizard_steps.steps import BY_SLUG, WITH_QUESTIONS
-from planner.web.wizard.draft import Draft
 from tests.support.cluster_reports import parsed, report_of
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 from tests.support.running import running_cluster

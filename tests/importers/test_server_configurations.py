@@ -5,7 +5,7 @@ import pytest
 from planner.engine.importers.hardware_list import FaultyListError
 from planner.engine.importers.server_list import read_servers
 from planner.engine.vmware.move_settings import MoveSettings
-from planner.web.move.forms import ServersForm
+from planner.web.design.nodes.sizing_forms import ServersForm
 
 CONFIGURATIONS = b"""Model,CPU,RAM,Price
 R760,2 x Xeon Gold 6526Y,384 GB,11000

@@ -8,7 +8,7 @@ from django.http import QueryDict
 from planner.cli.vms import NO_PLAN
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.vmware.existing_vms import CountRules
-from planner.web.requirements.import_forms import ImportChoicesForm
+from planner.web.design.workload.import_forms import ImportChoicesForm
 from tests.importers.test_vm_archives import as_csv
 from tests.importers.test_vm_exports import read
 from tests.support.workbooks import packed, workbook

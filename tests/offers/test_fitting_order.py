@@ -18,8 +18,8 @@ from planner.engine.recommendation import recommend
 from planner.engine.recommendation.remedies.new_cluster import replace_cluster
 from planner.engine.rules import check
 from planner.engine.schema import Certification
+from planner.web.design.review.hardware_changes import describe_hardware
 from planner.web.parts.wizard_steps.passed_checks import of_networking
-from planner.web.wizard.hardware_changes import describe_hardware
 from tests.support.offers import offer_for
 from tests.support.order_fit import misfits, unused_cards
 from tests.support.purchases import sale_of

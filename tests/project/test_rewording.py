@@ -18,13 +18,13 @@ from planner.engine.importers.vms.column_meanings import MEANINGS
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import CapacityPolicy, Interface, Node, StorageArray, Switch
 from planner.engine.sizing.export_sizing import ExportSizing, NotMeasuredError
+from planner.web.design.nodes.certification import CertificationForm
+from planner.web.design.nodes.nodes import NodesForm
+from planner.web.design.project.project import ProjectForm
+from planner.web.design.storage.storage import StorageForm
+from planner.web.design.workload.workload import WorkloadForm
 from planner.web.parts.forms.field_factory import FieldFactory
 from planner.web.parts.wizard_steps import summaries
-from planner.web.wizard.certification import CertificationForm
-from planner.web.wizard.nodes import NodesForm
-from planner.web.wizard.project import ProjectForm
-from planner.web.wizard.storage import StorageForm
-from planner.web.wizard.workload import WorkloadForm
 from tests.support.builders import a_node, a_plan, an_interface
 from tests.web.grid.test_pasted_rows import put
 

@@ -45,7 +45,7 @@ from planner.engine.vmware.task_calendar import task_calendar
 from planner.paths import PACKAGE
 from planner.services.background import mail
 from planner.services.plans.saving import create_plan
-from planner.web.design.failure_chart import Drawing
+from planner.web.design.nodes.failure_chart import Drawing
 from planner.web.http.request_log import LineFormatter, NoSecrets
 from planner.web.http.requests import file_headers
 from tests.documents.build_steps.powershell_tokens import SINGLE_QUOTES

@@ -11,7 +11,7 @@ from planner.engine.designer.questions.cards import added_card
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.stages.storage import storage_types
-from planner.web.wizard.review import REDESIGNS
+from planner.web.design.review.review import REDESIGNS
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 
 CHANGES_PER_CLUSTER = 4

@@ -18,7 +18,7 @@ from planner.engine.recommendation.trial import fault_key
 from planner.engine.rules import check
 from planner.engine.rules.problems import problems
 from planner.engine.rules.report import FAULTS
-from planner.web.wizard.hardware_changes import describe_hardware, describe_licenses
+from planner.web.design.review.hardware_changes import describe_hardware, describe_licenses
 from tests.support.clusters import any_answers, any_cluster, for_any_cluster, seeded
 from tests.support.order_fit import misfits, unused_cards
 

@@ -13,7 +13,7 @@ from planner.engine.designer.changes.planned_changes import ChangeError
 from planner.engine.offers.purchases import purchases
 from planner.engine.recommendation.completion import design_request
 from planner.engine.recommendation.requested_change import plan_request
-from planner.web.wizard.origins import KEPT, NEW, with_origin
+from planner.web.design.wizard.origins import KEPT, NEW, with_origin
 from tests.recommendation.designs import client_cluster
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 

@@ -6,7 +6,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.designer.quick_start import quick_start
-from planner.web.wizard.node_counts import count_card
+from planner.web.design.nodes.node_counts import count_card
 
 
 def replaced(servers, count=3, vms="30 x 3/10/100"):

@@ -11,8 +11,8 @@ from planner.engine.sizing.node_count import Workload
 from planner.engine.sizing.prices import LICENSE_PRICES
 from planner.engine.sizing.restarts import restarts, with_servers
 from planner.engine.sizing.server_choice import compare_servers
-from planner.web.wizard.node_counts import count_card
-from planner.web.wizard.nodes import NodesForm
+from planner.web.design.nodes.node_counts import count_card
+from planner.web.design.nodes.nodes import NodesForm
 
 SITES = (Site(name="North"), Site(name="South"), Site(name="Cloud", witness_only=True))
 SERVER = ServerOffer(name="Server", cores=32, memory_gib=512, price=10_000)

@@ -5,9 +5,9 @@ from django.core.exceptions import ValidationError
 
 from planner.engine.core.text.quantities import ROUND_TRIP
 from planner.engine.designer.questions import answer_texts
+from planner.web.design.wizard.fields import read_dns_servers
 from planner.web.proposal import fields
 from planner.web.teams.price_list import PriceForm
-from planner.web.wizard.fields import read_dns_servers
 
 
 def clean(name, text):

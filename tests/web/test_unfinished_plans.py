@@ -6,7 +6,7 @@ from django.urls import reverse
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan
-from planner.web.plans.from_export import NewPlanForm
+from planner.web.design.project.from_export import NewPlanForm
 from tests.support.policy import ROUTES
 from tests.support.projects import reloaded
 from tests.support.waves import import_export

@@ -21,7 +21,7 @@ from planner.engine.offers.pieces import pieces
 from planner.engine.offers.prices import sums, total
 from planner.engine.offers.schema import Offer, Price
 from planner.engine.schema import Requirement
-from planner.web.wizard.hardware_changes import describe_hardware
+from planner.web.design.review.hardware_changes import describe_hardware
 from tests.documents.proposal.test_promises import INFO
 from tests.support.builders import example
 from tests.support.kept_hosts import standalone_hosts

@@ -17,7 +17,7 @@ from planner.services.offers.storing import create_offer, current_offer, read_of
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.projects.project_schedule import project_schedule
-from planner.web.build.move import WAVES_PER_PAGE
+from planner.web.design.waves.waves import WAVES_PER_PAGE
 from tests.support.builders import a_plan
 from tests.support.exports import rvtools, vm_row
 from tests.support.projects import a_bare_project, release

@@ -14,7 +14,7 @@ from planner.models import ListPrice, Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.workload.moves import change_settings, stored_move
-from planner.web.design.failure_chart import fitting_names
+from planner.web.design.nodes.failure_chart import fitting_names
 from tests.support.builders import a_network, a_node, a_plan, a_vm
 from tests.support.pages import form_data, tab_url
 from tests.support.previews import confirm

@@ -15,7 +15,7 @@ from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, page_s
 from planner.engine.schema import Quorum, Witness
 from planner.models import Membership
 from planner.services.plans.saving import create_plan
-from planner.web.design.summaries import cluster, networks, servers, storage
+from planner.web.design.details.summaries import cluster, networks, servers, storage
 from planner.web.parts.grid.section import tab_or_404
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_node, a_plan, example

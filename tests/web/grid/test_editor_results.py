@@ -9,7 +9,7 @@ from django.urls import reverse
 from planner.engine.schema import Vm, Volume
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.web.design.editor_results import MAX_VM_ROWS
+from planner.web.design.details.editor_results import MAX_VM_ROWS
 from planner.web.parts.grid.introductions import INTRODUCTIONS
 from planner.web.parts.grid.sections import PLAN_SECTIONS
 from tests.support.builders import a_node, a_plan, a_switch, example, storage

@@ -9,8 +9,8 @@ from planner.engine.designer.networks.port_traffic import fits_one_table, ports_
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.stages.storage import FIRST_VERSION
 from planner.engine.rules import check
+from planner.web.design.wizard.draft import Draft
 from planner.web.parts.wizard_steps.steps import BY_SLUG
-from planner.web.wizard.draft import Draft
 from tests.support.generated import count_cases
 from tests.web.wizard.designs import cards
 

@@ -5,8 +5,8 @@ import pytest
 from planner.engine.core.paths import replace_at
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import RULES, check
+from planner.web.design.step_checks.checks import checks_for
 from planner.web.parts.wizard_steps.steps import BY_SLUG
-from planner.web.wizard.checks import checks_for
 from tests.support.client_designs import client_design
 from tests.support.stored import now
 from tests.web.wizard.pages import example, open_step

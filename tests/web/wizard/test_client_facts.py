@@ -9,8 +9,8 @@ from planner.engine.core.workload.vms import disks_by_volume
 from planner.engine.designer.changes.planned_changes import replace_array
 from planner.engine.offers.purchases import purchases
 from planner.services.plans.today import create_project
-from planner.web.wizard.networking import NetworkingForm
-from planner.web.wizard.storage import StorageForm
+from planner.web.design.networking.networking import NetworkingForm
+from planner.web.design.storage.storage import StorageForm
 from tests.designer.test_client_facts import volumes
 from tests.support.running import running_cluster
 from tests.support.stored import now

@@ -7,7 +7,7 @@ from django.urls import reverse
 
 from planner.engine.schema import ClosedDates, OwnWork
 from planner.services.plans.saving import create_plan
-from planner.web.wizard.work_calendar import WorkCalendar
+from planner.web.design.tasks.work_calendar import WorkCalendar
 from tests.support.kept_hosts import one_kept_host
 from tests.support.pages import form_data
 from tests.support.stored import now

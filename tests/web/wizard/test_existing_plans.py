@@ -15,7 +15,7 @@ from planner.engine.schema import Vm, VmDisk
 from planner.models import Guest
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import add_option
-from planner.web.wizard.certification import models_of
+from planner.web.design.nodes.certification import models_of
 from tests.support.builders import EXAMPLES
 from tests.support.generated import EXHAUSTIVE
 from tests.support.stored import now
@@ -70,7 +70,7 @@ def changes(page, plan):
 def test_one_change_per_step_takes_effect_and_changes_nothing_else(web, store, monkeypatch, name):
     if name == "broken-everything" and not EXHAUSTIVE:
         # With this many faults, each step would take seconds to find out which ones have a fix.
-        monkeypatch.setattr("planner.web.wizard.fixes.MAX_SEARCHED_FAULTS", 0)
+        monkeypatch.setattr("planner.web.design.step_checks.fixes.MAX_SEARCHED_FAULTS", 0)
     row = store(example(name))
     assert open_step(web, row).submit().row.version == 1
 

@@ -8,7 +8,7 @@ import clusterwright
 from planner.engine.core.running.baseline import start_change
 from planner.engine.core.text.formatting import TIMES
 from planner.engine.designer.quick_start import quick_start
-from planner.web.wizard.hardware_changes import describe_hardware, describe_licenses
+from planner.web.design.review.hardware_changes import describe_hardware, describe_licenses
 from tests.support.running import running_cluster
 
 ANSWERS = {"server": "2 x 16 cores, 512 GB", "nodes": 3}

@@ -6,7 +6,7 @@ from django.urls import reverse
 from planner.engine.core.running.baseline import existing_device
 from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.services.plans.today import create_project, plan_change
-from planner.web.wizard.node_counts import count_card, describe_count
+from planner.web.design.nodes.node_counts import count_card, describe_count
 from tests.support.lean_jobs import RUNNING_PAIR, TWELVE_VMS, designed
 from tests.support.pages import form_data
 from tests.support.projects import reloaded

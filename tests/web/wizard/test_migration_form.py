@@ -3,7 +3,7 @@
 import pytest
 from django.http import QueryDict
 
-from planner.web.wizard.migration_form import MigrationForm
+from planner.web.design.tasks.migration_form import MigrationForm
 from tests.support.kept_hosts import HOST, one_kept_host
 
 

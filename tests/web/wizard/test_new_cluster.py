@@ -6,7 +6,7 @@ from django.urls import reverse
 from lxml import html
 
 from planner.services.plans.today import create_project
-from planner.web.wizard.new_cluster import CopyRateForm
+from planner.web.design.result.new_cluster import CopyRateForm
 from tests.change_plan.test_new_cluster import with_new_array
 from tests.support.stored import now
 

@@ -10,8 +10,8 @@ from planner.engine.importers.vms.files import read_inventory
 from planner.engine.importers.vms.merge import MergeResult
 from planner.engine.offers.schema import Offer, Option
 from planner.engine.vmware.existing_vms import CountRules, with_counted_vms, with_powered_off
-from planner.web.wizard.storage_need import describe_need
-from planner.web.wizard.vm_totals import estimate_vcpus
+from planner.web.design.storage.storage_need import describe_need
+from planner.web.design.workload.vm_totals import estimate_vcpus
 from tests.support.stored import now
 from tests.web.wizard.pages import EXPORT, open_step
 

@@ -10,7 +10,7 @@ from planner.engine.designer.questions.answer_file import read_answers
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import MigrationChoices, OldHost, Processor
-from planner.web.wizard.host_table import MAX_ROWS
+from planner.web.design.nodes.host_table import MAX_ROWS
 from tests.support.exports import rvtools, vm_row
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step

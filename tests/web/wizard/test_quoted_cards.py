@@ -5,7 +5,7 @@ from functools import cache
 import pytest
 
 from planner.engine.designer.quick_start import quick_start
-from planner.web.wizard.networking import NetworkingForm
+from planner.web.design.networking.networking import NetworkingForm
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step
 

@@ -16,7 +16,7 @@ from planner.engine.offers.schema import Offer, Option, Price
 from planner.models import Guest
 from planner.services.offers.storing import create_offer
 from planner.services.releases import release_plan
-from planner.web.wizard import price_change
+from planner.web.design.review import price_change
 from tests.documents.change_steps.changes import sound
 from tests.documents.test_beside_cluster import with_unassigned_space
 from tests.support.builders import example

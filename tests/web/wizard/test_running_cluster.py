@@ -20,8 +20,8 @@ from planner.engine.recommendation import recommend, result as recommendation_re
 from planner.models import Guest, Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
+from planner.web.design.tasks import tasks
 from planner.web.parts.wizard_steps import summaries
-from planner.web.wizard import tasks
 from tests.support.cluster_reports import report_bytes
 from tests.support.faults import WITNESS, cluster_with
 from tests.support.running import running_cluster

@@ -4,7 +4,7 @@ from dataclasses import replace
 from datetime import date
 
 from planner.engine.change_plan import ProjectDates, dated_tasks
-from planner.web.wizard.task_list import task_groups
+from planner.web.design.tasks.task_list import task_groups
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
 
 DATES = ProjectDates(date(2027, 3, 1))

@@ -12,7 +12,7 @@ from planner.engine.documents.open_questions import open_questions
 from planner.engine.rules import check
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan
-from planner.web.wizard.workload import Row
+from planner.web.design.workload.workload import Row
 from tests.documents.proposal.test_stated_assumptions import (
     on_client_switches,
     with_feeds,

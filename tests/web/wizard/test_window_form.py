@@ -13,8 +13,8 @@ from planner.engine.change_plan import change_plan
 from planner.engine.schema import ClosedDates, OwnWork
 from planner.services.offers.options import add_option
 from planner.services.plans.today import create_project, plan_change
-from planner.web.wizard.task_forms import OwnTaskForm, TaskEditForm
-from planner.web.wizard.window_form import WindowForm
+from planner.web.design.tasks.task_forms import OwnTaskForm, TaskEditForm
+from planner.web.design.tasks.window_form import WindowForm
 from tests.change_plan.own_work import with_work
 from tests.change_plan.test_tasks import more_memory, sound
 from tests.support.pages import form_data

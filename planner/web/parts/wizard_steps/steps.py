@@ -7,15 +7,15 @@ from typing import NamedTuple
 from planner.engine.core.plan import Plan
 from planner.engine.rules import Report
 from planner.engine.rules.facts import Source, source
+from planner.web.design.networking.addresses import AddressesForm
+from planner.web.design.networking.networking import NetworkingForm
+from planner.web.design.nodes.certification import CertificationForm
+from planner.web.design.nodes.nodes import NodesForm
+from planner.web.design.project.project import ProjectForm
+from planner.web.design.storage.storage import StorageForm
+from planner.web.design.wizard.step_form import StepForm
+from planner.web.design.workload.workload import WorkloadForm
 from planner.web.parts.wizard_steps import passed_checks, summaries
-from planner.web.wizard.addresses import AddressesForm
-from planner.web.wizard.certification import CertificationForm
-from planner.web.wizard.networking import NetworkingForm
-from planner.web.wizard.nodes import NodesForm
-from planner.web.wizard.project import ProjectForm
-from planner.web.wizard.step_form import StepForm
-from planner.web.wizard.storage import StorageForm
-from planner.web.wizard.workload import WorkloadForm
 
 
 @dataclass(frozen=True, slots=True)

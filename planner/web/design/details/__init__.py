@@ -1,0 +1,1 @@
+"""The grids behind each step, which show every value of a plan."""

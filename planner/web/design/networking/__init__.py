@@ -1,0 +1,1 @@
+"""The Networking and Addresses steps."""

@@ -1,0 +1,1 @@
+"""The Nodes and Certification steps, and the choice of servers."""

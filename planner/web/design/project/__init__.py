@@ -1,0 +1,1 @@
+"""The Project step, and the uploads from which a plan can start."""

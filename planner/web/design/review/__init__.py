@@ -1,0 +1,1 @@
+"""The review of an edit to a plan that people already rely on."""

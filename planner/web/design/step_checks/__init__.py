@@ -1,0 +1,1 @@
+"""The findings and fixes that a step shows."""

@@ -1,0 +1,1 @@
+"""The tasks of a change or a migration, and their dates."""

@@ -1,0 +1,1 @@
+"""The Waves page, and the editing of a wave."""

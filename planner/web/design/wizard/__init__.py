@@ -1,0 +1,1 @@
+"""The machinery of the wizard: its views, drafts, fields and saving."""

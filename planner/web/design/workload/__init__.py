@@ -1,0 +1,1 @@
+"""The Workload step, the VM import and the client's current environment."""
