@@ -61,7 +61,7 @@ def _module_texts(node: ast.AST) -> Iterator[str]:
 def rule_texts() -> Iterator[Text]:
     """Yield each rule's title, reason, remediation and source note, and one of its messages."""
     from planner.engine.rules import RULES
-    from planner.web.rules.examples import examples
+    from planner.web.help.rule_examples import examples
 
     for rule in RULES.values():
         found = [each for example in examples()[rule.id] for each in example.finds]

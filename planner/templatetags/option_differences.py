@@ -4,7 +4,7 @@ from django import template
 from django.template import Context
 
 from planner.models import Plan as PlanRow
-from planner.web.plan.alignment import Difference, option_differences
+from planner.web.project.alignment import Difference, option_differences
 
 register = template.Library()
 

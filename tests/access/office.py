@@ -10,7 +10,7 @@ from lxml import html
 from planner.models import Guest, Membership, Plan as PlanRow, ShareLink, Webhook
 from planner.services.links.sharing import link_token
 from planner.services.plans.saving import save_plan
-from planner.web.sharing.forms import NEWEST
+from planner.web.links.forms import NEWEST
 from tests.web.wizard.pages import browser_of, text_of
 
 WEBHOOK_HOST = "hooks.invalid"

@@ -23,7 +23,7 @@ from planner.engine.rules import RULES, check
 from planner.engine.rules.queries.network import highest_weights
 from planner.engine.schema import SiteLink
 from planner.engine.sizing.node_count import site_count
-from planner.web.rules.examples import examples
+from planner.web.help.rule_examples import examples
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
 from tests.documents.proposal.test_promises import sections

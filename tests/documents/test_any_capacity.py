@@ -4,7 +4,7 @@ from hypothesis import strategies as st
 
 from planner.engine.documents.chapters.reasoning import capacity, failures, growth, licenses, memory
 from planner.engine.rules import check
-from planner.web.analysis.capacity_answer import capacity_answer
+from planner.web.checks.capacity_answer import capacity_answer
 from tests.support.any_plan import BENT, INVENTED, for_any
 
 SMALL = 40  # VMs; the placement has its own tests

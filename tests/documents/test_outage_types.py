@@ -10,8 +10,8 @@ from planner.engine.analysis.failures.effects import LABELS, NO_LIVE_MIGRATION, 
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.chapters.reasoning.failure_summary import failure_table
 from planner.engine.documents.proposal.failures import outcome_of
-from planner.web.analysis.failure_outcome import failure_outcome
-from planner.web.analysis.failures import matrix_rows
+from planner.web.checks.failure_outcome import failure_outcome
+from planner.web.checks.failures import matrix_rows
 from tests.documents.conftest import example
 
 PLAN = example("article-3nic-iscsi")

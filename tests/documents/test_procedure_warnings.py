@@ -9,7 +9,7 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_plan import build_plan
 from planner.engine.documents.content.steps import Caution, StepBlock, prose
 from planner.engine.rules import check
-from planner.web.rules.examples import examples
+from planner.web.help.rule_examples import examples
 from tests.documents.conftest import INFO
 
 SHUTDOWN, MAINTENANCE = "Shutting down the cluster", "Updating or restarting a node"

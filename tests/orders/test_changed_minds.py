@@ -15,7 +15,7 @@ from planner.services.approval import request_review
 from planner.services.links.proposal_links import ensure_client_link, versions_of
 from planner.services.offers.released import told_offer
 from planner.services.plans.today import plan_change
-from planner.web.sharing.replies import WITHDRAWN
+from planner.web.links.replies import WITHDRAWN
 from tests.orders.deal import Deal, assessment, change, with_memory
 from tests.support.projects import current_status, save
 

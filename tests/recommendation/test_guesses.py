@@ -17,7 +17,7 @@ from planner.engine.documents.proposal.preparation import document, prepare
 from planner.engine.offers.clauses import Clause
 from planner.engine.rules import check
 from planner.engine.rules.team_policy import TeamPolicy
-from planner.web.sharing.plan_overview import plan_overview
+from planner.web.links.plan_overview import plan_overview
 from tests.support.generated import count_cases
 from tests.support.guessed_jobs import (
     INFO,

@@ -19,7 +19,7 @@ from planner.engine.recommendation.search import first_trial, recommend_from
 from planner.engine.recommendation.trial import fault_key
 from planner.engine.rules import RULES, check
 from planner.engine.rules.fixes import FIXES
-from planner.web.rules.examples import examples
+from planner.web.help.rule_examples import examples
 from tests.change_plan.test_replaced_luns import two_csvs
 from tests.recommendation.designs import keys
 from tests.support.generated import EXHAUSTIVE

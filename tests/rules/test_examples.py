@@ -7,8 +7,8 @@ import pytest
 from planner.engine import plan_json
 from planner.engine.rules import RULES, Problem, Unknown, check
 from planner.engine.rules.base import always
-from planner.web.rules.example_edits import apply_edits
-from planner.web.rules.examples import (
+from planner.web.help.example_edits import apply_edits
+from planner.web.help.rule_examples import (
     DESIGNS,
     InvalidExampleError,
     examples,

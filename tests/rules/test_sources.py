@@ -6,7 +6,7 @@ from typing import get_args
 from planner.engine.documents.chapters.reasoning.findings import ORIGINS
 from planner.engine.rules import RULES, Level
 from planner.engine.rules.facts import Origin, facts
-from planner.web.rules.catalogue import ORIGIN_CHOICES, ORIGIN_WORDS
+from planner.web.help.rule_catalog import ORIGIN_CHOICES, ORIGIN_WORDS
 from tests.project.test_repository import ROOT
 
 

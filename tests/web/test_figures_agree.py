@@ -14,7 +14,7 @@ from planner.engine.documents.proposal.english.stored_prices import is_name_of
 from planner.engine.offers.schema import Piece
 from planner.engine.rules import check
 from planner.engine.sizing.restarts import restarts
-from planner.web.analysis.capacity_answer import capacity_answer
+from planner.web.checks.capacity_answer import capacity_answer
 from planner.web.design.nodes.failure_chart import failure_chart
 from tests.support.projects import a_project
 

@@ -18,7 +18,7 @@ from planner.engine.schema import Site
 from planner.models import Guest, Membership, Role
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.saving import create_plan
-from planner.web.guide.views import user_guide
+from planner.web.help.guide import user_guide
 from planner.web.parts.forms.part_form import PartForm
 from tests.support.builders import example
 from tests.support.kept_hosts import one_kept_host

@@ -3,7 +3,7 @@
 import pytest
 from django.urls import reverse
 
-from planner.web import sample
+from planner.web.help import sample
 
 pytestmark = pytest.mark.django_db
 

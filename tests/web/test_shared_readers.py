@@ -13,8 +13,8 @@ from django.core.exceptions import ValidationError
 import planner.web
 from planner.engine.core.text import quantities
 from planner.web.parts.public_links import PublicLinkForm
+from planner.web.plans.search import HardwareForm
 from planner.web.proposal.fields import FIELDS
-from planner.web.search.views import HardwareForm
 from planner.web.teams.library_forms import DaysForm
 
 READER_MODULES = ("planner.engine.core.text.quantities", "planner.engine.core.text.typed_times")

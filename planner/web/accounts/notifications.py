@@ -9,7 +9,7 @@ from django.views.decorators.http import require_http_methods
 
 from planner.services.background import comment_notifications
 from planner.web.http.requests import PageRequest
-from planner.web.plan.comment_forms import NotificationForm
+from planner.web.project.comment_forms import NotificationForm
 
 
 @login_required

@@ -17,7 +17,7 @@ from planner.services import comments
 from planner.web.api.access import find_plan, is_member, open_plan, refuse, user_of
 from planner.web.api.lists import Page, Paging, paginate_rows, set_location_header
 from planner.web.parts.grid.comment_targets import parse_comment_target
-from planner.web.plan.comment_forms import MAX_CHARACTERS
+from planner.web.project.comment_forms import MAX_CHARACTERS
 
 router = Router(tags=["Comments"])
 Text = Annotated[

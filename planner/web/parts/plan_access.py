@@ -138,7 +138,7 @@ class OpenedPlan:
 
     @property
     def terms(self) -> Terms:
-        """Return the team policy, date and project stage that ``rules.check`` needs."""
+        """Return the team policy, date and project stage that ``help.check`` needs."""
         return verdict_terms(self.row, self.plan)
 
     def check(self, plan: Plan) -> Report:

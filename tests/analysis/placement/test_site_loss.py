@@ -13,7 +13,7 @@ from planner.engine.documents.chapters.reasoning.site_capacity import site_answe
 from planner.engine.rules import check
 from planner.engine.rules.checks.capacity.reserve import no_growth_without_a_site, none_for_a_site
 from planner.engine.schema import CapacityPolicy, Processor, Site
-from planner.web.analysis.capacity_answer import capacity_answer
+from planner.web.checks.capacity_answer import capacity_answer
 from tests.designs import DESIGNS
 from tests.support.builders import a_node, a_plan, a_vm
 

@@ -28,7 +28,7 @@ from planner.engine.offers import offer_json
 from planner.engine.offers.schema import Offer, Option, Phase, Price
 from planner.engine.recommendation import recommend
 from planner.engine.rules import Level
-from planner.web.sharing.proposal_news import proposal_news
+from planner.web.links.proposal_news import proposal_news
 from tests.documents.change_steps.changes import sound
 from tests.documents.change_steps.test_safeguards import first_page, printed
 from tests.documents.proposal.reading import plain

@@ -19,7 +19,7 @@ from planner.engine.rules import check
 from planner.engine.rules.team_policy import TeamPolicy
 from planner.services.plans.saving import create_plan
 from planner.services.teams.team_policy import policy_digest, save_policy
-from planner.web.analysis.capacity_answer import capacity_answer
+from planner.web.checks.capacity_answer import capacity_answer
 from tests.support.builders import a_plan, example
 from tests.support.pages import tab_url, texts
 

@@ -7,8 +7,8 @@ import pytest
 from planner.engine.analysis.failures import failure_matrix, parse_components, simulate_failure
 from planner.engine.rules import check
 from planner.engine.schema import Quorum, Witness
-from planner.web.analysis.failure_outcome import intact_outcome
-from planner.web.analysis.failure_summary import explanation, figures, headline, intact_summary
+from planner.web.checks.failure_outcome import intact_outcome
+from planner.web.checks.failure_summary import explanation, figures, headline, intact_summary
 from tests.support.builders import a_node, a_plan, a_vm, example
 
 

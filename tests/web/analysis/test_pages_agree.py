@@ -14,8 +14,8 @@ from planner.engine.designer.stages.vms import vm_row
 from planner.engine.documents.chapters.reasoning.failures import worst_case
 from planner.engine.documents.chapters.reasoning.node_drain import failure_during_drain
 from planner.engine.schema import Quorum, Witness
-from planner.web.analysis.capacity import placement_context
-from planner.web.analysis.failure_summary import explanation
+from planner.web.checks.capacity import placement_context
+from planner.web.checks.failure_summary import explanation
 from tests.support.builders import a_vm, example
 
 TWO_DOWN = [Component("node", (name,)) for name in ("HV01", "HV02")]

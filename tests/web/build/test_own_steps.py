@@ -9,7 +9,7 @@ from planner.engine.documents.build_progress import all_tasks
 from planner.engine.schema import Client, OwnStep, OwnWork, StepNote
 from planner.engine.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
 from planner.services.plans.saving import create_plan
-from planner.web.plans.templates import TemplateForm
+from planner.web.project.templates import TemplateForm
 from tests.support.builders import example
 from tests.support.progress import open_progress
 from tests.support.stored import now

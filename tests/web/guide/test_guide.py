@@ -9,8 +9,8 @@ from django.utils.html import strip_tags
 
 from planner.paths import ROOT
 from planner.services.plans.today import create_project
-from planner.web.guide.help_links import SECTIONS, help_url
-from planner.web.guide.views import Heading, as_page, user_guide
+from planner.web.help.guide import Heading, as_page, user_guide
+from planner.web.help.help_links import SECTIONS, help_url
 from planner.web.parts.navigation import areas_of, trail_to
 from tests.support.builders import a_plan, example
 

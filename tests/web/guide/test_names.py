@@ -14,7 +14,7 @@ from django.utils.html import strip_tags
 from markdown_it import MarkdownIt
 
 from planner.services.plans.saving import create_plan
-from planner.web.guide.views import GUIDE
+from planner.web.help.guide import GUIDE
 from tests.support.builders import a_plan
 
 ROOT = Path(__file__).parents[3]

@@ -11,7 +11,7 @@ from planner.engine.analysis.recovery import recovery_groups
 from planner.engine.core.paths import with_value
 from planner.engine.rules import check
 from planner.engine.schema import RecoveryGroup
-from planner.web.analysis.failure_outcome import _describe_quorum
+from planner.web.checks.failure_outcome import _describe_quorum
 from planner.web.parts.findings.fix_links import PlanLinks
 from tests.support.jobs import job_at, open_page
 from tests.support.projects import reloaded

@@ -19,7 +19,7 @@ from planner.services.plans.revisions import WIZARD
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.verdicts import report_of
 from planner.services.releases import release_plan
-from planner.web.plan.history import HistoryEntry
+from planner.web.project.history import HistoryEntry
 from tests.support.builders import example
 
 pytestmark = pytest.mark.django_db
@@ -94,7 +94,7 @@ def test_history_query_count_does_not_grow_with_page_size(row, sign_in, alice, m
     web.get(address("plan-history", row))
 
     def asked(size):
-        monkeypatch.setattr("planner.web.plan.history.PER_PAGE", size)
+        monkeypatch.setattr("planner.web.project.history.PER_PAGE", size)
         with CaptureQueriesContext(connection) as found:
             page = web.get(address("plan-history", row, page=2))
         assert len(page.context["days"][0].entries) == size

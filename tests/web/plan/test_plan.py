@@ -22,12 +22,12 @@ from planner.services.plans.saving import create_plan
 from planner.services.plans.verdicts import settle_verdicts
 from planner.services.projects.stages import enter_stage
 from planner.services.releases import release_plan
+from planner.web.links.plan_overview import verdict_text
 from planner.web.parts.findings.findings import verdict_sentence
 from planner.web.parts.findings.fix_links import PlanLinks
 from planner.web.parts.findings.open_questions import questions_of
 from planner.web.parts.grid.memory_chart import chart_memory
-from planner.web.plan.next_step import next_step
-from planner.web.sharing.plan_overview import verdict_text
+from planner.web.project.next_step import next_step
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm, an_array, example
 from tests.support.jobs import open_page
 from tests.support.pages import texts

@@ -20,7 +20,7 @@ from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.releases import release_plan
 from planner.services.teams.members import remove_member
 from planner.web.http.request_log import NoSecrets
-from planner.web.sharing.plan_overview import plan_overview
+from planner.web.links.plan_overview import plan_overview
 from planner.web_server import ServerLog
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm
 from tests.support.running import running_cluster

@@ -5,7 +5,7 @@ import pytest
 from planner.models import Event, Membership
 from planner.services.plans.undo import undo_save
 from planner.services.teams import audit
-from planner.web.plan import history
+from planner.web.project import history
 from tests.support.jobs import editing_guest, job_at, open_page
 from tests.support.orders import WEEK, Order
 from tests.support.projects import a_running_project, reloaded, save, with_node

@@ -172,7 +172,7 @@ def test_mention_is_listed_until_its_thread_is_opened(inbox, sign_in, row, alice
 
 
 def test_mention_in_old_thread_is_on_first_page_of_comments(sign_in, row, alice, bob, monkeypatch):
-    monkeypatch.setattr("planner.web.plan.comments.THREADS_PER_PAGE", 1)
+    monkeypatch.setattr("planner.web.project.comments.THREADS_PER_PAGE", 1)
     old = comments.start_thread(row=row, text="Old", by=alice)
     comments.start_thread(row=row, text="New", by=alice)
     comments.reply(thread=old, text="@Bob?", by=alice)

@@ -8,7 +8,7 @@ from django.utils.html import escape
 from planner.engine.rules import RULES, Level
 from planner.engine.rules.base import Rule
 from planner.engine.rules.facts import Source, fact
-from planner.web.rules.catalogue import RuleFilterForm, subjects
+from planner.web.help.rule_catalog import RuleFilterForm, subjects
 
 
 def a_rule(rule_id, level, title="A title", facts=("X-01",)):

@@ -12,7 +12,7 @@ from planner.models import ShareLink
 from planner.services.links.sharing import link_token
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
-from planner.web.sharing.forms import IS_PLAN_VERSION, IS_PROPOSAL_VERSION
+from planner.web.links.forms import IS_PLAN_VERSION, IS_PROPOSAL_VERSION
 from tests.support.released_proposals import release_offer
 from tests.web.wizard.pages import visit
 

@@ -6,7 +6,7 @@ import pytest
 
 from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.offers.schema import Duties, Goal, Offer, Payment, Phase, Price, Question, Term
-from planner.web.sharing.proposal_news import proposal_news
+from planner.web.links.proposal_news import proposal_news
 
 CARE = Price(group="yearly", name="Care plan", unit_price_cents=90_000, quantity={"A": 1})
 OFFER = Offer(currency="EUR", day_rate_cents=0, prices=(CARE,), exclusions=("Racks", "Training"))

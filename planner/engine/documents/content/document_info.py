@@ -137,7 +137,7 @@ class DocumentInfo:
     The team settings may all be empty. ``team`` is the name of the author's team, ``logo`` is a PNG
     ``data:`` URL, and ``accent`` is a lowercase ``#rrggbb`` color. ``legal`` is printed below
     document control, and ``header`` and ``footer`` in the page margins. ``cable_label`` is the
-    pattern for cable labels, and ``house`` is the team policy (``rules.TeamPolicy``).
+    pattern for cable labels, and ``house`` is the team policy (``help.TeamPolicy``).
 
     ``issues`` lists the plan's releases so far, newest first. ``stamp`` belongs to the newest
     release, and is None for an unreleased revision. ``stage`` is the project stage that the plan is
