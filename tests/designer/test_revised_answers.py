@@ -15,6 +15,7 @@ from planner.engine.importers.cluster_report.as_read import new_plan
 from planner.engine.offers.pieces import pieces
 from planner.engine.rules import Level, check
 from planner.web.design.wizard.draft import Draft
+from planner.web.design.wizard.step_forms import FORMS
 from planner.web.parts.wizard_steps.steps import BY_SLUG, WITH_QUESTIONS
 from tests.support.cluster_reports import parsed, report_of
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
@@ -35,7 +36,7 @@ def answer(plan, **answers):
 
 def submit(plan, slug, **texts):
     step = BY_SLUG[slug]
-    return Draft([step], plan, {**step.form(plan, {}).initial_texts, **texts}).plan
+    return Draft([step], plan, {**FORMS[step.slug](plan, {}).initial_texts, **texts}).plan
 
 
 def differences(plan, other):
@@ -147,7 +148,7 @@ def test_field_changed_back_on_its_step_restores_today(slug, name, tried):
     )
     plan = start = start_change(today)
     step = BY_SLUG[slug]
-    for text in (tried, step.form(start, {}).initial_texts[name] or "2"):
+    for text in (tried, FORMS[step.slug](start, {}).initial_texts[name] or "2"):
         plan = submit(plan, slug, **{name: text})
         assert bool(differences(start, plan)) == (text == tried)
 
@@ -167,7 +168,7 @@ def test_any_answer_changed_and_changed_back_leaves_no_purchase_and_no_task(seed
     random = seeded(seed)
     today = any_cluster(seed, scenario="existing_cluster")
     start = start_change(new_plan(parsed(report_of(today))) if seed % 2 else today)
-    forms = [(step, step.form(start, {})) for step in WITH_QUESTIONS]
+    forms = [(step, FORMS[step.slug](start, {})) for step in WITH_QUESTIONS]
     fields = [(step, form, name) for step, form in forms for name in form.fields]
     fields = [field for field in fields if not field[-1].endswith("origin")]  # not in ``Answers``
     random.shuffle(fields)

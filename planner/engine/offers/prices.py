@@ -252,7 +252,7 @@ def discounted(offer: Offer, key: str, group: Group, cents: int) -> int:
 def total(offer: Offer, key: str) -> int | None:
     """Return an option's discounted total in cents, excluding VAT and annual and optional lines.
 
-    Return None if any line is not priced. Use ``planner.engine.offers.open_prices`` to check whether the
+    Return None if any line is not priced. Use ``offers.open_prices`` to check whether the
     lines cover everything that the plan needs.
     """
     return known_sum(discounted_sums(offer, key).values())

@@ -1,7 +1,7 @@
 """Calculate how many identical nodes a set of VMs needs: from totals, then by placing each VM.
 
 Microsoft publishes no formula. The host memory reserve and the vCPU ratio come from
-``checks.capacity``, so that the resulting plan is checked against the same figures.
+``analysis.capacity``, so that the resulting plan is checked against the same figures.
 """
 
 from __future__ import annotations

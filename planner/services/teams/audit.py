@@ -6,7 +6,7 @@ revision. As a result, saves of different plans never wait for each other.
 
 Personal data in an event can be erased without breaking the chain, because the chain only covers a
 salted digest of it. Once the salt is deleted, nobody can test names against that digest. Every
-erasure is itself an event, and ``services.teams.audit_verification`` reports text that is missing without
+erasure is itself an event, and ``audit_verification`` reports text that is missing without
 such an event as tampering.
 """
 

@@ -20,14 +20,13 @@ from planner.web.checks.question_choices import link_choices
 from planner.web.checks.question_forms import QuestionLinkForm
 from planner.web.http.rate_limits import may_email
 from planner.web.http.requests import PageRequest, public_url
-from planner.web.links.forms import MailLinkForm
 from planner.web.parts.plan_access import (
     OpenedPlan,
     open_plan,
     plan_page,
     recoverable_text_page,
 )
-from planner.web.parts.public_links import TOO_MANY, extend_any_link, take_any_link
+from planner.web.parts.public_links import TOO_MANY, MailLinkForm, extend_any_link, take_any_link
 
 
 def owner_title(plan: Plan, owner: Owner) -> str:

@@ -3,7 +3,7 @@
 from django.urls import reverse
 
 # Anchors in the user guide, each with the routes that link to it. Other plan pages link to the
-# anchor of their place in ``parts.navigation.py``, and the remaining routes go by their prefix.
+# anchor of their place in ``navigation.py``, and the remaining routes go by their prefix.
 SECTIONS = {
     "new-plans": ("plan-new", "wizard"),
     "designing-a-new-cluster": ("wizard-all",),

@@ -124,7 +124,7 @@ class ShareLinkForm(PublicLinkForm):
 
     @property
     def chosen(self) -> dict[str, Any]:
-        """Return the arguments for ``links.create_link``. Call ``is_valid()`` first."""
+        """Return the arguments for ``sharing.create_link``. Call ``is_valid()`` first."""
         values = {**self.cleaned_data, "row": self.row}
         target = values.pop("shown")
         if values["shows"] == PROPOSAL:
@@ -149,14 +149,6 @@ class LinkPasswordForm(forms.Form):
         strip=False,
         max_length=LONGEST_PASSWORD,
         widget=forms.PasswordInput(attrs={"autocomplete": "off"}),
-    )
-
-
-class MailLinkForm(forms.Form):
-    email = forms.EmailField(
-        label="Email address",
-        max_length=254,
-        widget=forms.EmailInput(attrs={"autocomplete": "off"}),
     )
 
 

@@ -103,7 +103,7 @@ class Frame:
     @property
     def has_design_form(self) -> bool:
         """Return whether the user can edit the plan's values on this page."""
-        is_result = self.page.step is not None and self.page.step.form is None
+        is_result = self.page.step is not None and not self.page.step.has_form
         is_answer_form = self.route == "plan-questions" and "q" in self.request.GET
         is_design = any(page.step for page in self.area.pages) and not is_result
         return (is_design or is_answer_form) and self.is_editable

@@ -138,7 +138,7 @@ class OpenedPlan:
 
     @property
     def terms(self) -> Terms:
-        """Return the team policy, date and project stage that ``help.check`` needs."""
+        """Return the team policy, date and project stage that ``rules.check`` needs."""
         return verdict_terms(self.row, self.plan)
 
     def check(self, plan: Plan) -> Report:
@@ -391,3 +391,6 @@ def _store_input_for_recovery(request: HttpRequest, recovery_page: str) -> str:
     """
     key = None if request.headers.get("HX-Request") else store_input(request)
     return f"{recovery_page}?{urlencode({'restore': key})}" if key else ""
+
+
+SAVED_AGAIN = "Nothing was changed because a plan was saved again. Review the current values below."

@@ -91,3 +91,11 @@ def report_suspended(request: PageRequest, count: int) -> None:
             f"This suspended {pluralize(count, 'link')} whose owner may no longer share the plan. "
             "You can take ownership of a suspended link on the Team page.",
         )
+
+
+class MailLinkForm(forms.Form):
+    email = forms.EmailField(
+        label="Email address",
+        max_length=254,
+        widget=forms.EmailInput(attrs={"autocomplete": "off"}),
+    )

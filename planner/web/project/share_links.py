@@ -16,10 +16,15 @@ from planner.services.links.link_mail import mail_link
 from planner.services.links.link_passwords import set_link_password
 from planner.web.http.rate_limits import may_email
 from planner.web.http.requests import PageRequest
-from planner.web.links.forms import MailLinkForm, NewPasswordForm
+from planner.web.links.forms import NewPasswordForm
 from planner.web.parts.forms.reply_forms import LONGEST
 from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page
-from planner.web.parts.public_links import extend_any_link, get_share_link_url, take_any_link
+from planner.web.parts.public_links import (
+    MailLinkForm,
+    extend_any_link,
+    get_share_link_url,
+    take_any_link,
+)
 
 
 def links_of(opened: OpenedPlan, user: User) -> QuerySet[ShareLink]:

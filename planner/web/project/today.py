@@ -31,9 +31,7 @@ from planner.web.parts.grid.merge_conflicts import (
     read_conflict_choices,
 )
 from planner.web.parts.grid.undo import message_with_undo
-from planner.web.parts.plan_access import open_plan, plan_page, read_version
-
-SAVED_AGAIN = "Nothing was changed because a plan was saved again. Review the current values below."
+from planner.web.parts.plan_access import SAVED_AGAIN, open_plan, plan_page, read_version
 
 
 @plan_page

@@ -2,7 +2,6 @@
 
 from django.urls import path
 
-from planner.web.plans import views as plans
 from planner.web.project import (
     access,
     alignment,
@@ -12,6 +11,7 @@ from planner.web.project import (
     comparison,
     diagrams,
     history,
+    management,
     next_change,
     node_sizes,
     options,
@@ -29,8 +29,8 @@ urlpatterns = [
     path("stage/", overview.mark_stage, name="plan-stage"),
     path("close/", closing.close, name="plan-close"),
     path("reopen/", closing.reopen, name="plan-reopen"),
-    path("delete/", plans.delete, name="plan-delete"),
-    path("duplicate/", plans.duplicate, name="plan-duplicate"),
+    path("delete/", management.delete, name="plan-delete"),
+    path("duplicate/", management.duplicate, name="plan-duplicate"),
     path("template/", templates.save, name="plan-template"),
     path("change/", next_change.page, name="plan-change"),
     path("options/add/", options.add, name="plan-option-add"),
@@ -48,7 +48,7 @@ urlpatterns = [
     path("diagrams/all.drawio", diagrams.download_drawio, name="plan-diagrams-drawio"),
     path("diagrams/<slug:picture>.svg", diagrams.download_svg, name="plan-diagram-svg"),
     path("access/", access.page, name="plan-access"),
-    path("access/move/", plans.move, name="plan-access-move"),
+    path("access/move/", management.move, name="plan-access-move"),
     path("access/owner/", project_owner.change, name="plan-access-owner"),
     path("access/same-client/", access.same_client, name="plan-access-same-client"),
     path("access/leave/", access.leave_plan, name="plan-access-leave"),

@@ -69,7 +69,7 @@ def a_random_vm(random, index, names):
 def fits(plan, nodes):
     """Return whether all VMs fit on the nodes, using integer programming.
 
-    Each entry in ``project.vms`` can stand for several identical VMs. There is one variable for each
+    Each entry in ``plan.vms`` can stand for several identical VMs. There is one variable for each
     combination of entry and node.
     """
     vms = plan.vms

@@ -10,7 +10,7 @@ from planner.engine.designer.networks.nic_cards import card_model
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.schema import Certification
-from planner.web.design.nodes.certification import models_of
+from planner.web.parts.wizard_steps.hardware_models import models_of
 from tests.support.stored import now
 from tests.web.wizard.pages import open_step
 

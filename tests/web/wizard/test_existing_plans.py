@@ -15,7 +15,7 @@ from planner.engine.schema import Vm, VmDisk
 from planner.models import Guest
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import add_option
-from planner.web.design.nodes.certification import models_of
+from planner.web.parts.wizard_steps.hardware_models import models_of
 from tests.support.builders import EXAMPLES
 from tests.support.generated import EXHAUSTIVE
 from tests.support.stored import now

@@ -23,7 +23,7 @@ NO_HOST = ""  # the home of a physical server
 
 
 class Site:
-    """Memory is in the unit of ``checks.placement``, and excludes each server's reserve.
+    """Memory is in the unit of ``analysis.placement``, and excludes each server's reserve.
 
     With ``is_clustered``, the existing hosts share their datastores and restart each other's VMs.
     The ``appliances`` are in no wave. The ``homes`` of the ``unlocated`` VMs are assumed.

@@ -115,7 +115,7 @@ def spread_rows(plan: Plan) -> dict[str, tuple[Vm, ...]]:
 def stored_vms(plan: Plan) -> tuple[Vm, ...]:
     """Return the VM rows, with each row that spans several volumes replaced by its parts.
 
-    Use this instead of ``project.vms`` wherever the volume of a disk matters.
+    Use this instead of ``plan.vms`` wherever the volume of a disk matters.
     """
     spread = spread_rows(plan)
     if not spread:

@@ -137,7 +137,7 @@ class DocumentInfo:
     The team settings may all be empty. ``team`` is the name of the author's team, ``logo`` is a PNG
     ``data:`` URL, and ``accent`` is a lowercase ``#rrggbb`` color. ``legal`` is printed below
     document control, and ``header`` and ``footer`` in the page margins. ``cable_label`` is the
-    pattern for cable labels, and ``house`` is the team policy (``help.TeamPolicy``).
+    pattern for cable labels, and ``house`` is the team policy (``rules.TeamPolicy``).
 
     ``issues`` lists the plan's releases so far, newest first. ``stamp`` belongs to the newest
     release, and is None for an unreleased revision. ``stage`` is the project stage that the plan is
@@ -145,7 +145,7 @@ class DocumentInfo:
 
     ``moves`` holds the waves of a release that was published before migrations had tasks. Still
     older releases stored only True or False. ``as_built`` holds an as-built release's comparison
-    with the running cluster (``planner.engine.as_built.AsBuilt``), and is otherwise empty. ``left_out``
+    with the running cluster (``as_built.AsBuilt``), and is otherwise empty. ``left_out``
     holds the keys of the chapters that the team omits from its documents.
 
     ``option`` is the plan's letter in a project with options. ``is_not_chosen`` marks the draft of

@@ -93,7 +93,7 @@ DECIDED_BY: dict[Subject, frozenset[Topic]] = {
 class Outcome:
     """How many VMs restart, migrate, stop, lose their network or slow down in a failure.
 
-    ``effect`` is the overall result, one of ``checks.failures.EFFECTS``. ``is_open`` means that
+    ``effect`` is the overall result, one of ``analysis.failures.EFFECTS``. ``is_open`` means that
     the plan lacks values that the result depends on, so the worst case is given. VMs restart
     ``in_place`` if they lost only their disks, and ``is_rerouted`` means a lost storage network.
     ``depends_on`` names the missing field of an open result, if there is only one. ``lacks_room``

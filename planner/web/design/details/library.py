@@ -25,12 +25,12 @@ from planner.services.plans.designing import other_clusters
 from planner.services.plans.revisions import plan_as_of
 from planner.services.teams import library
 from planner.services.teams.library import LibraryItem, Wanted
+from planner.web.design.details.library_form import AddTemplateForm
 from planner.web.http.requests import PageRequest
 from planner.web.parts.grid.items import save_from_button
 from planner.web.parts.grid.sections import BY_SLUG
 from planner.web.parts.grid.undo import message_done
 from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page, read_version
-from planner.web.teams.library_forms import AddTemplateForm
 
 OWNERS_NAMED = 3
 # plan section for each template type

@@ -16,7 +16,6 @@ from planner.engine.rules.problems import problems
 from planner.services.build.validation import coverage_of
 from planner.services.offers.storing import current_offer
 from planner.services.projects.plan_stage import may_be_agreed
-from planner.web.build.own_steps import misplaced_entries
 from planner.web.design.result.assessment import assessment_context, start_option
 from planner.web.design.result.fault_form import FaultForm
 from planner.web.design.result.guesses import save_answer
@@ -35,6 +34,7 @@ from planner.web.http.requests import PageRequest
 from planner.web.parts.findings.question_rows import questions_context
 from planner.web.parts.forms.switch_form import SwitchForm
 from planner.web.parts.migration_refusals import migration_refusals
+from planner.web.parts.misplaced_entries import misplaced_entries
 from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page, read_back_url
 from planner.web.parts.stages.job import Job
 from planner.web.parts.stages.page_marks import findings_mark

@@ -343,6 +343,6 @@ class StorageForm(StepForm):
 
 
 def _type_classes(*names: str) -> str:
-    """Return the classes with which ``design.wizard.css`` hides fields for other storage types."""
+    """Return the classes with which ``wizard.css`` hides fields for other storage types."""
     kinds = dict.fromkeys(kind for name in names for kind in TYPES_BY_FIELD[name])
     return " ".join(("by-type", *(f"for-{kind}" for kind in kinds)))

@@ -14,6 +14,7 @@ from planner.engine.designer.questions.project import with_growth
 from planner.engine.designer.questions.question import AnswersError
 from planner.engine.sizing.plan_limits import limit_fault
 from planner.web.design.wizard.step_form import StepForm
+from planner.web.design.wizard.step_forms import FORMS
 from planner.web.parts.forms.fields import labeled_errors
 from planner.web.parts.wizard_steps.steps import WITH_QUESTIONS, Step
 
@@ -51,7 +52,7 @@ class Draft:
     ) -> None:
         self.steps = steps
         self.base = base
-        self.forms = [step.form(base, sent) for step in steps if step.form]
+        self.forms = [FORMS[step.slug](base, sent) for step in steps if step.has_form]
         for form in self.forms:
             form.keeps_hardware = keeps_hardware
         self.keeps_hardware = keeps_hardware
@@ -160,9 +161,9 @@ class Draft:
     def _where_asked(self, answer: str) -> str:
         """Return a sentence that names the other step that asks for an answer, or ""."""
         for step in WITH_QUESTIONS:
-            if step.form is None or step in self.steps:
+            if step in self.steps:
                 continue
-            form = step.form(self.base, {})
+            form = FORMS[step.slug](self.base, {})
             if name := form.field_for(answer):
                 return f"First change “{form.label(name)}” on the {step.title} step."
         return ""

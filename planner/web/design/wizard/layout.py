@@ -22,7 +22,7 @@ def checkbox(name: str) -> Field:
 
 
 def side_by_side(*fields: Any, only: str = "") -> Div:
-    """Lay out fields in a row. ``only`` names the answer that they depend on in ``design.wizard.css``."""
+    """Lay out fields in a row. ``only`` names the answer that they depend on in ``wizard.css``."""
     shown_fields = [field for field in fields if field is not None]
     return Div(*shown_fields, css_class=f"row-of {only}".strip())
 

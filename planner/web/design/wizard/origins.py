@@ -37,7 +37,7 @@ def with_origin(plan: Plan, group: Sequence[Device], origin: str) -> Plan:
 
 
 def tie_to_origin(form: StepForm, origin_field: str, names: Sequence[str]) -> None:
-    """Tell ``design.wizard.js`` which fields describe only the hardware that has the stored origin."""
+    """Tell ``wizard.js`` which fields describe only the hardware that has the stored origin."""
     for name in names:
         if origin_field in form.fields and name in form.fields:
             form.fields[name].widget.attrs |= {

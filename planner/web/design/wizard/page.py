@@ -10,11 +10,9 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import existing_hosts
 from planner.engine.rules import Report
 from planner.engine.sizing.node_count import site_count
-from planner.web.design.nodes.nodes import NodesForm
 from planner.web.design.step_checks.checks import checks_for, step_for_checks
 from planner.web.design.wizard.draft import Draft
 from planner.web.design.wizard.outdated_form import form_version
-from planner.web.design.workload.workload import WorkloadForm
 from planner.web.design.workload.workload_figures import workload_figures
 from planner.web.http.requests import PageRequest
 from planner.web.parts.wizard_steps.differences import NO_CHANGE, differences
@@ -38,9 +36,9 @@ def live_parts(draft: Draft, report: Report, *, is_first_run: bool) -> dict[str,
         "is_first_run": is_first_run,
         "checks": checks_for(step, report),
         "comparison": _comparison(step, plan),
-        "shows_hosts": step.form is NodesForm and _can_draw_hosts(plan),
+        "shows_hosts": step.slug == "nodes" and _can_draw_hosts(plan),
         "marks": step.shows_certification,
-        "totals": list(workload_figures(plan)) if step.form is WorkloadForm else (),
+        "totals": list(workload_figures(plan)) if step.slug == "workload" else (),
     }
 
 

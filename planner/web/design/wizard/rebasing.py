@@ -11,6 +11,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import and_list
 from planner.web.design.wizard.row_table import RowTable
 from planner.web.design.wizard.step_form import StepForm
+from planner.web.design.wizard.step_forms import FORMS
 from planner.web.parts.wizard_steps.steps import Step
 
 
@@ -49,11 +50,12 @@ def rebase(steps: Sequence[Step], sent: Mapping[str, Any], old: Plan, new: Plan)
     conflicts: list[str] = []
     lost_answers = []
     for step in steps:
-        if step.form is None:
+        if not step.has_form:
             continue
-        merge = _FormMerge(user_form=step.form(old, sent), colleague_form=step.form(new, {}))
+        form_class = FORMS[step.slug]
+        merge = _FormMerge(user_form=form_class(old, sent), colleague_form=form_class(new, {}))
         merged_input |= merge.merged_texts()
-        merged_form = step.form(new, merged_input)
+        merged_form = form_class(new, merged_input)
 
         conflicts += merge.table_conflicts()
         for name in merge.changed_single_fields():

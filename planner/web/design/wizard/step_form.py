@@ -207,7 +207,7 @@ class StepForm(forms.Form):
             self.suggested[name] = self.fields[name].widget.attrs["placeholder"] = text
 
     def is_asked(self, name: str) -> bool:
-        """Return whether a field applies, given the others. If not, ``design.wizard.css`` hides it."""
+        """Return whether a field applies, given the others. If not, ``wizard.css`` hides it."""
         return True
 
     def is_visible(self, name: str) -> bool:

@@ -29,7 +29,7 @@ from planner.web.parts.grid.list_spec import ListSpec, When
 class Tab:
     """A tab on a plan page: one form with blocks of fields and the grids of related lists.
 
-    If only some plans need the blocks, ``when`` says which. ``parts.navigation.py`` assigns each tab to a
+    If only some plans need the blocks, ``when`` says which. ``navigation.py`` assigns each tab to a
     step of the wizard.
     """
 

@@ -27,7 +27,7 @@ from planner.engine.core.text.formatting import and_list, choice, gib, percent, 
 from planner.engine.core.text.labels import lower_first, version_name
 from planner.engine.diagrams.cluster.ports import node_ports
 from planner.engine.rules import RULES, Report
-from planner.web.design.nodes.certification import HardwareModel, models_of
+from planner.web.parts.wizard_steps.hardware_models import HardwareModel, models_of
 
 COMPONENT_NOUNS = {
     "node": "node",

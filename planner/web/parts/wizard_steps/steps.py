@@ -7,14 +7,6 @@ from typing import NamedTuple
 from planner.engine.core.plan import Plan
 from planner.engine.rules import Report
 from planner.engine.rules.facts import Source, source
-from planner.web.design.networking.addresses import AddressesForm
-from planner.web.design.networking.networking import NetworkingForm
-from planner.web.design.nodes.certification import CertificationForm
-from planner.web.design.nodes.nodes import NodesForm
-from planner.web.design.project.project import ProjectForm
-from planner.web.design.storage.storage import StorageForm
-from planner.web.design.wizard.step_form import StepForm
-from planner.web.design.workload.workload import WorkloadForm
 from planner.web.parts.wizard_steps import passed_checks, summaries
 
 
@@ -34,7 +26,7 @@ class Prompt(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Step:
-    """A step of the wizard. Migration and the last step have no form.
+    """A step of the wizard. ``design/wizard/step_forms.py`` has its form.
 
     ``drawn_upto`` makes the drawing fade what later steps decide. The step shows its findings, and
     then the checks that have ``passed``. A running cluster is asked for with the prompt ``today``,
@@ -48,7 +40,7 @@ class Step:
     lede: str = ""
     today: Prompt | None = None
     planned: Prompt | None = None
-    form: type[StepForm] | None = None
+    has_form: bool = True
     summary: Callable[[Plan], summaries.Summary] | None = None
     passed: Callable[[Report], Iterator[str]] | None = None
     shows_certification: bool = False
@@ -58,7 +50,7 @@ class Step:
     comment_section: str = ""
 
     def title_for(self, plan: Plan) -> str:
-        if self.form or not plan.is_existing:
+        if self.has_form or not plan.is_existing:
             return self.title
         return "Change plan" if plan.is_change else "Assessment"
 
@@ -83,7 +75,6 @@ STEPS = (
         heading="Plan a Hyper-V failover cluster",
         lede="The steps are short, and every question has a default.",
         planned=Prompt("Which version will it run?", "Select a later version to plan an upgrade."),
-        form=ProjectForm,
         comment_section="engagement",
         summary=summaries.project,
         passed=passed_checks.of_project,
@@ -106,7 +97,6 @@ STEPS = (
         planned=Prompt(
             "What will the cluster run?", "The planned cluster is checked against these VMs."
         ),
-        form=WorkloadForm,
         comment_section="vms",
         summary=summaries.workload,
         lesson=Lesson(
@@ -129,7 +119,6 @@ STEPS = (
             "Which servers will it have?",
             "New servers are ordered. For kept servers, only the added parts are.",
         ),
-        form=NodesForm,
         comment_section="nodes",
         summary=summaries.nodes,
         passed=passed_checks.of_nodes,
@@ -153,7 +142,6 @@ STEPS = (
         planned=Prompt(
             "Which storage will it use?", "Extend or replace the storage, or change the witness."
         ),
-        form=StorageForm,
         comment_section="storage",
         summary=summaries.storage,
         passed=passed_checks.of_storage,
@@ -176,7 +164,6 @@ STEPS = (
             "How will the nodes be connected?",
             "Add cards or switches, or change what each port carries.",
         ),
-        form=NetworkingForm,
         comment_section="adapters",
         summary=summaries.networking,
         passed=passed_checks.of_networking,
@@ -206,7 +193,6 @@ STEPS = (
             "Which addresses will it use?",
             "Existing names and addresses stay unless you change them.",
         ),
-        form=AddressesForm,
         comment_section="networks",
         summary=summaries.addresses,
         passed=passed_checks.of_addresses,
@@ -216,7 +202,6 @@ STEPS = (
         title="Certification",
         heading="Is the hardware certified?",
         lede="Look up each model in the Windows Server Catalog.",
-        form=CertificationForm,
         comment_section="nodes",
         summary=summaries.certification,
         shows_certification=True,
@@ -232,15 +217,16 @@ STEPS = (
     Step(
         slug="build-plan",
         title="Build plan",
+        has_form=False,
         passed=passed_checks.of_whole_plan,
         shows_certification=True,
     ),
 )
 BY_SLUG = {step.slug: step for step in STEPS}
-WITH_QUESTIONS = tuple(step for step in STEPS if step.form)
+WITH_QUESTIONS = tuple(step for step in STEPS if step.has_form)
 FIRST = STEPS[0]
 LAST = STEPS[-1]
-MIGRATION = Step(slug="migration", title="Migration", summary=summaries.migration)
+MIGRATION = Step(slug="migration", title="Migration", has_form=False, summary=summaries.migration)
 BEFORE_LAST = (*WITH_QUESTIONS, MIGRATION)
 
 

@@ -27,7 +27,7 @@ from planner.engine.designer.networks.nic_cards import has_like_nics
 from planner.engine.schema import Node
 from planner.engine.vm_moves.choices import chosen_method, source_platform
 from planner.engine.vm_moves.methods import METHODS
-from planner.web.design.nodes.certification import models_of
+from planner.web.parts.wizard_steps.hardware_models import models_of
 
 NOT_SET = "Not set"
 MAX_SIZES = 2  # of node, in one line

@@ -9,7 +9,7 @@ from planner.web.design.details.summaries.parts import (
     Summary,
     count_figure,
 )
-from planner.web.design.nodes.certification import models_of
+from planner.web.parts.wizard_steps.hardware_models import models_of
 
 
 def summarize(plan: Plan) -> Summary:
