@@ -31,6 +31,6 @@ def editor_result(context: Context) -> dict[str, str]:
         "panels": [panel for panel in summary.panels if panel and panel.tab == tab],
     }
     return {
-        "board": render_to_string("grid/_result.html", values),
-        "details": render_to_string("grid/_result_details.html", values),
+        "board": render_to_string("parts/grid/_result.html", values),
+        "details": render_to_string("parts/grid/_result_details.html", values),
     }

@@ -22,14 +22,14 @@ register.filter(and_list)
 register.simple_tag(tasks_url)
 
 
-@register.inclusion_tag("wizard/_summary.html")
+@register.inclusion_tag("design/wizard/_summary.html")
 def design_summary(row: PlanRow, plan: Plan, editable: bool) -> dict[str, object]:
     """Show one line for each step, with a link to the step if the user may edit the plan."""
     lines = [(step, step.summary(plan).line) for step in steps_for(plan) if step.summary]
     return {"row": row, "lines": lines, "editable": editable}
 
 
-@register.inclusion_tag("wizard/_step_comments.html", takes_context=True)
+@register.inclusion_tag("design/wizard/_step_comments.html", takes_context=True)
 def step_comments(context: template.Context, row: PlanRow) -> dict[str, object]:
     """Show the link to the plan's comments. This needs no query."""
     step: Step | None = context.get("step")

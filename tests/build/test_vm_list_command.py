@@ -43,7 +43,7 @@ function Get-Disk { [CmdletBinding()] param($Number) @{ Size = 500GB } }
 
 
 def test_files_of_two_hosts_import_with_every_readable_disk(tmp_path):
-    page = html.fromstring(render_to_string("requirements/_import_hyper_v.html"))
+    page = html.fromstring(render_to_string("design/workload/_import_hyper_v.html"))
     command = page.get_element_by_id("list-vms").value
     script = tmp_path / "hosts.ps1"
     script.write_text(f"{HOSTS}\nforeach ($env:COMPUTERNAME in 'HV1', 'HV2') {{\n{command}\n}}")

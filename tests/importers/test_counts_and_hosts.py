@@ -8,7 +8,7 @@ import pytest
 from tests.importers.test_vm_exports import read
 from tests.support.workbooks import workbook
 
-COMMAND = Path(__file__).parents[2] / "templates/requirements/list_vms.ps1"
+COMMAND = Path(__file__).parents[2] / "templates/design/workload/list_vms.ps1"
 
 
 def test_import_pages_command_names_the_host_of_a_single_vm():

@@ -37,7 +37,7 @@ def test_column_without_header_is_named_by_its_letter():
 def test_long_report_shows_every_remark_and_column():
     remarks = tuple(ImportRemark(f"Remark {row}.", row) for row in range(1, 30))
     report = ImportReport(REPORT.used, tuple(f"<{n}>" for n in range(20)), remarks)
-    html = render_to_string("_import_report.html", {"report": report})
+    html = render_to_string("parts/_import_report.html", {"report": report})
     assert all(html.count(each.text) == 1 for each in remarks)
     assert "as Memory (GiB)" in html
     assert "&lt;19&gt;" in html

@@ -126,7 +126,7 @@ def test_first_visit_static_files_stay_within_size_budget():
     assert sum(sizes.values()) <= 90_000, sizes
 
 
-@pytest.mark.parametrize("name", ["base.html", "bare.html", "sharing/base.html"])
+@pytest.mark.parametrize("name", ["base.html", "bare.html", "links/base.html"])
 def test_base_template_loads_styles_in_order_and_defers_scripts(name):
     text = (ROOT / "templates" / name).read_text()
     frame_styles = ["css/frame.css", "css/stage-marks.css", "css/stages.css"]

@@ -20,7 +20,7 @@ class SizeForm(forms.Form):
 def test_each_error_names_its_field_once():
     form = SizeForm({"vcpus": "many", "rate": "high"})
 
-    summary = html.fromstring(render_to_string("_error_summary.html", {"form": form}))
+    summary = html.fromstring(render_to_string("parts/_error_summary.html", {"form": form}))
 
     assert summary.xpath("//a/text()") == [
         "vCPUs must be a number.",

@@ -29,8 +29,8 @@ def render_page(release: Release, proposal: Proposal) -> ClientPage:
     context = {"release": release, "content": content}
     return ClientPage(
         title=content.title,
-        summary=render_to_string("sharing/_proposal_summary.html", context),
-        details=render_to_string("sharing/_proposal_details.html", context),
+        summary=render_to_string("links/_proposal_summary.html", context),
+        details=render_to_string("links/_proposal_details.html", context),
         assumptions=content.assumptions,
     )
 

@@ -114,7 +114,7 @@ def import_page(request: PageRequest, code: UUID) -> HttpResponse:
                     [file.name, workbook.values], salt=f"{SIGNING_SALT} {code}", compress=True
                 ),
             }
-    return render(request, "build/import_registers.html", context)
+    return render(request, "build/import_workbook.html", context)
 
 
 def _save_previewed_values(request: PageRequest, opened: OpenedPlan) -> HttpResponse:

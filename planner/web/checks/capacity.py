@@ -72,7 +72,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "down_names": components_text(failure.parts) if failure else "",
         **placement_context(eased, request.GET),
     }
-    return render(request, "analysis/capacity.html", context)
+    return render(request, "checks/capacity.html", context)
 
 
 def _tolerated_failure(plan: Plan) -> FailureResult | None:

@@ -87,7 +87,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
             "witness": witness_advice(plan),
             **matrix_rows(matrix, request.GET.get("effect", "")),
         }
-    return render(request, "analysis/failures.html", context)
+    return render(request, "checks/failures.html", context)
 
 
 def _steps_that_change(selection: Selection) -> list[Step]:

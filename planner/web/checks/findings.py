@@ -77,8 +77,8 @@ def _preview_page(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
     choices = context["selected_fixes"]
     context["titles"] = list(dict.fromkeys(choice.fix.title for choice in choices))
     if wants_fragment(request):
-        return render(request, "analysis/_fix_preview.html", context)
-    return render(request, "analysis/fix_preview.html", context)
+        return render(request, "checks/_fix_preview.html", context)
+    return render(request, "checks/fix_preview.html", context)
 
 
 def findings_page(
@@ -120,7 +120,7 @@ def findings_page(
         "may_comment": Action.COMMENT in opened.may,
         "back": reverse("plan-findings", args=[code]) + (f"?level={level}" if level else ""),
     }
-    return render(request, "analysis/findings.html", context)
+    return render(request, "checks/findings.html", context)
 
 
 def _recommended_changes(

@@ -47,7 +47,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "letter": letter_to_add(opened.row) if opened.edits_for_team else "",
         "return_to": back,
     }
-    return render(request, "analysis/fix_review.html", context)
+    return render(request, "checks/fix_review.html", context)
 
 
 def _with_prerequisites(recommendation: Recommendation, wanted: Collection[str]) -> Recommendation:

@@ -83,7 +83,7 @@ def send(request: PageRequest, code: UUID) -> HttpResponse:
             form.add_error(None, TOO_MANY.format(most=sharing.MAX_OPEN))
         else:
             return redirect(link)
-    return render(request, "build/send_questions.html", {"row": opened.row, "form": form})
+    return render(request, "checks/send_questions.html", {"row": opened.row, "form": form})
 
 
 @plan_page
@@ -110,5 +110,5 @@ def link_page(request: PageRequest, code: UUID, ask: int) -> HttpResponse:
         return take_any_link(request, link) or redirect("plan-questions", code)
     else:
         context = {"row": opened.row, "link": link, "address": address, "form": form}
-        return render(request, "build/question_link.html", {**context, "can_mail": can_mail})
+        return render(request, "checks/question_link.html", {**context, "can_mail": can_mail})
     return redirect("plan-questions", code)

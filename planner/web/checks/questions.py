@@ -125,7 +125,7 @@ def page(request: PageRequest, code: UUID, slug: str = "") -> HttpResponse:
         "chooser": chooser,
         "section": BY_SLUG["nodes"],
     }
-    return render(request, "build/question.html", context)
+    return render(request, "checks/question.html", context)
 
 
 def _list_page(
@@ -156,7 +156,7 @@ def _list_page(
         "due_count": due_count,
         "later_count": len(context["questions"]) - due_count,
     }
-    return render(request, "build/questions.html", context)
+    return render(request, "checks/questions.html", context)
 
 
 def _answer_url(

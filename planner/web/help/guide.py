@@ -42,7 +42,7 @@ class Guide:
 @require_safe
 @gzip_page
 def page(request: PublicRequest) -> HttpResponse:
-    return render(request, "guide/guide.html", {"guide": user_guide()})
+    return render(request, "help/guide.html", {"guide": user_guide()})
 
 
 @cache

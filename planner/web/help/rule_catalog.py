@@ -218,7 +218,7 @@ def rule_list(request: PublicRequest) -> HttpResponse:
         "total": len(RULES),
         "pack": pack_version(),
     }
-    page = "rules/_found.html" if wants_fragment(request) else "rules/list.html"
+    page = "help/_found.html" if wants_fragment(request) else "help/rule_catalog.html"
     return render(request, page, context)
 
 
@@ -265,7 +265,7 @@ def rule_page(request: PublicRequest, rule_id: str) -> HttpResponse:
         "origin": ORIGIN_WORDS[rule.origin],
         "unknown": Level.UNKNOWN,
     }
-    return render(request, "rules/rule.html", context)
+    return render(request, "help/rule.html", context)
 
 
 def fact_rows(rule: Rule) -> list[FactRow]:

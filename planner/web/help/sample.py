@@ -52,7 +52,7 @@ def _render(day: datetime.date) -> RenderedPage:
     subtitle = f"{document.subtitle} (a fictitious client)"
     document = replace(document, kind="Sample build plan", subtitle=subtitle)
     context = document_context(document, style=style_address(document.accent))
-    html = render_to_string("sample_build_plan.html", context)
+    html = render_to_string("help/sample_build_plan.html", context)
     return RenderedPage(html, hashlib.sha256(html.encode()).hexdigest())
 
 

@@ -70,7 +70,7 @@ def page(request: PublicRequest, link: QuestionLink) -> HttpResponse:
         "entered": sum(value.answered_at is not None for value in values),
         "count": len(values),
     }
-    html = render_to_string("sharing/answer_page.html", context, request)
+    html = render_to_string("links/answer_page.html", context, request)
     is_new_visit = request.method == "GET" and not request.GET
     if is_new_visit:
         return CountedResponse(html, count=partial(count_view, link))

@@ -48,7 +48,7 @@ def password_page(request: PublicRequest, link: PublicLink) -> HttpResponse:
         except TooManyTriesError:
             form.add_error("password", "Too many failed attempts. Try again in 15 minutes.")
         sign_ins.link_password_refused(link, address=client_address(request))
-    return render(request, "sharing/password.html", {"form": form, "kept": carried_fields})
+    return render(request, "links/password.html", {"form": form, "kept": carried_fields})
 
 
 def _redirect_with_unlock_cookie(

@@ -63,7 +63,7 @@ def public_page[L: PublicLink](
 
 def not_found_page(contact: User | None) -> HttpResponse:
     """Return the 404 page for an invalid link, naming a contact if the link once existed."""
-    return HttpResponse(render_to_string("sharing/nothing.html", {"contact": contact}), status=404)
+    return HttpResponse(render_to_string("links/nothing.html", {"contact": contact}), status=404)
 
 
 class CountedResponse(HttpResponse):

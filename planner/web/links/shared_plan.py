@@ -98,7 +98,7 @@ def page(request: PublicRequest, link: ShareLink) -> HttpResponse:
         "release": release,
     }
     if wants_fragment(request):
-        return render(request, "sharing/_pdf.html", {**context, "answered": True})
+        return render(request, "links/_pdf.html", {**context, "answered": True})
     body = _render_body(link, revision)
     newer_rules = release is not None and release.rule_pack != rules.pack_version()
     context |= {
@@ -107,7 +107,7 @@ def page(request: PublicRequest, link: ShareLink) -> HttpResponse:
         "newer_rules": newer_rules,
         "reply": reply_context(link, release, posted_form=reply_outcome) if release else None,
     }
-    html = render_to_string("sharing/plan.html", context, request)
+    html = render_to_string("links/plan.html", context, request)
     if request.method == "HEAD":
         return HttpResponse(html)
     return CountedResponse(html, count=partial(count_view, link))
@@ -186,6 +186,6 @@ def _render_body(link: ShareLink, revision: Revision) -> PlanBody:
     context = {"shown": overview, "plan": plan}
     return PlanBody(
         title=plan.title,
-        verdict_html=render_to_string("sharing/_verdict.html", context),
-        rest=render_to_string("sharing/_overview.html", context),
+        verdict_html=render_to_string("links/_verdict.html", context),
+        rest=render_to_string("links/_overview.html", context),
     )

@@ -87,7 +87,7 @@ def proposal_page(request: PublicRequest, link: ShareLink) -> HttpResponse:
     dated = revised or release
     if sent := dated.sent_dates.first():
         context |= {"new_dates": dates_notice(sent), "new_dates_at": sent.sent_at}
-    html: str = render_to_string("sharing/proposal.html", context, request)
+    html: str = render_to_string("links/proposal.html", context, request)
     reasons = dated.sent_dates.values_list("note", flat=True)
     html = html_with_date_style(html, offer, proposal.plans.values(), reasons)
     if request.method == "HEAD":

@@ -64,7 +64,7 @@ def page(request: PublicRequest, release_code: UUID) -> HttpResponse:
             context |= {"verified": verified, "release": verified.release}
             if verified.outcome == VerificationResult.OTHER_PLAN:
                 context["differences"] = _diff_if_permitted(request, data, release)
-    return _hide_from_search_engines(render(request, "sharing/verify.html", context))
+    return _hide_from_search_engines(render(request, "links/verify.html", context))
 
 
 def _verify_proposal(request: PublicRequest, form: VerifyForm, release: Release) -> HttpResponse:
@@ -79,7 +79,7 @@ def _verify_proposal(request: PublicRequest, form: VerifyForm, release: Release)
         release.standing == Release.Standing.VALID or release == versions_of(release.plan).ordered
     )
     context = {"release": release, "form": form, "is_same": is_same, "is_valid": is_valid}
-    return render(request, "sharing/verify_proposal.html", context)
+    return render(request, "links/verify_proposal.html", context)
 
 
 def _render_unknown_release(request: PublicRequest, form: VerifyForm) -> HttpResponse:
@@ -92,7 +92,7 @@ def _render_unknown_release(request: PublicRequest, form: VerifyForm) -> HttpRes
         form.add_error("file", "This file was not signed by this Clusterwright installation.")
     release = verified.release if verified else None
     context = {"form": form, "verified": verified, "asked": release, "release": release}
-    return render(request, "sharing/verify_none.html", context, status=200 if verified else 404)
+    return render(request, "links/verify_none.html", context, status=200 if verified else 404)
 
 
 def _hide_from_search_engines(response: HttpResponse) -> HttpResponse:

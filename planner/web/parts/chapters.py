@@ -15,7 +15,7 @@ FIELD = "chapters"  # sent even if no chapter is selected
 
 @dataclass(frozen=True, slots=True)
 class ChapterChoice:
-    """The selection of optional chapters in a plan's documents, shown by ``_chapters.html``.
+    """The selection of optional chapters in a plan's documents, shown by ``build/_chapters.html``.
 
     ``chapters`` maps the key of each optional chapter to its title.
     """

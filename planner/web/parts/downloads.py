@@ -29,7 +29,7 @@ State = Document.State
 
 @dataclass(frozen=True)
 class Download:
-    """The status of a requested document, as shown by ``_download_status.html``.
+    """The status of a requested document, as shown by ``parts/_download_status.html``.
 
     If ``starts`` is true, the browser saves the file as soon as it is ready. ``checks_file``
     verifies that a finished document's file still exists. Long document lists turn it off, because
@@ -140,7 +140,7 @@ def start_download(
     """Respond to a download click with the document's status, or with the file if it is ready."""
     download = Download(row, document, starts=True)
     if wants_fragment(request):
-        return render(request, "_download_status.html", {"download": download, **context})
+        return render(request, "parts/_download_status.html", {"download": download, **context})
     is_ready = download.state == State.DONE and not download.warning
     return redirect(download.file_url if is_ready else download.status_url)
 
@@ -156,10 +156,10 @@ def status(request: PageRequest, code: UUID, export: UUID) -> HttpResponse:
     if wants_fragment(request):
         if download and download.signature == request.GET.get("seen"):
             return HttpResponse(status=204)
-        return render(request, "_download_status.html", {"download": download})
+        return render(request, "parts/_download_status.html", {"download": download})
     if download is None:
         raise Http404("This document does not exist.")
-    return render(request, "download.html", {"row": opened.row, "download": download})
+    return render(request, "parts/download.html", {"row": opened.row, "download": download})
 
 
 @plan_page

@@ -73,7 +73,7 @@ def render_preview(
     }
     if row:
         context["row"] = row
-    return render(request, "list_preview.html", context)
+    return render(request, "parts/list_preview.html", context)
 
 
 def _encode_file(file: UploadedFile[Any]) -> str:

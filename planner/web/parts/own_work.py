@@ -36,7 +36,7 @@ class WorkForm(forms.Form):
     """
 
     key_fields: ClassVar[tuple[str, ...]] = ()
-    page_template = "plan/work_form.html"
+    page_template = "parts/work_form.html"
     is_in_navigation = False  # Such a form has its own place in the frame, and readers may open it.
     heading: str
     introduction = ""

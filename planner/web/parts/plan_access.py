@@ -329,7 +329,7 @@ def _render_deleted(
     context: dict[str, object] = {"deleted": row, "is_post": is_post}
     if is_post and recovery_page_of:
         context["kept"] = _store_input_for_recovery(request, recovery_page_of(request))
-    return render(request, "plans/deleted.html", context, status=404)
+    return render(request, "parts/deleted.html", context, status=404)
 
 
 def _render_not_saved(
@@ -342,7 +342,7 @@ def _render_not_saved(
     reason = str(error) if isinstance(error, SharedChangeError) else ""
     is_closed = isinstance(error, ClosedOptionError)
     context = {"code": code, "kept": recovery_url, "is_closed": is_closed, "reason": reason}
-    return render(request, "read_only.html", context, status=403 if reason else 404)
+    return render(request, "parts/read_only.html", context, status=403 if reason else 404)
 
 
 def _audit_download(
@@ -374,7 +374,7 @@ def _sign_in_first(request: HttpRequest, recovery_page: str | None) -> HttpRespo
         can_restore_form = recovery_page == request.path  # see ``recoverable_form_page``
         if can_restore_form:
             return banner_response(SIGNED_OUT, status=401)
-        return render(request, "_signed_out.html", {"words": typed_texts(request.POST)})
+        return render(request, "parts/_signed_out.html", {"words": typed_texts(request.POST)})
     if request.method in ("GET", "HEAD"):
         return redirect_to_login(request.get_full_path())
     if not recovery_page:

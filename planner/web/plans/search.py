@@ -98,7 +98,7 @@ def page(request: PageRequest) -> HttpResponse:
         "terms": [_prefer_chosen(term, options) for term, options in matches[:MAX_RESULTS]],
         "more": max(len(plans), len(matches)) > MAX_RESULTS,
     }
-    return render(request, "search/search.html", context)
+    return render(request, "plans/search.html", context)
 
 
 def _chosen_options(request: PageRequest, plans: list[PlanRow]) -> list[PlanRow]:
@@ -129,7 +129,7 @@ def hardware(request: PageRequest) -> HttpResponse:
     matches = find_hardware(request.user, form.to_filter()) if form.is_valid() else ()
     rows = list(islice(matches, MAX_HARDWARE + 1))
     context = {"form": form, "rows": rows[:MAX_HARDWARE], "more": len(rows) > MAX_HARDWARE}
-    return render(request, "search/hardware.html", context)
+    return render(request, "plans/hardware.html", context)
 
 
 @never_cache

@@ -47,7 +47,7 @@ def page(request: PageRequest, code: UUID, clientreply: int) -> HttpResponse:
         "answers": answers,
         "findings": _new_findings(opened.plan, with_answers(opened.plan, reply)),
     }
-    return render(request, "plan/assumption_review.html", context)
+    return render(request, "project/assumption_review.html", context)
 
 
 def _new_findings(before: Plan, after: Plan) -> list[Finding]:

@@ -117,8 +117,10 @@ def _render_comments(
         "new_comment_id": new_comment_id,
     }
     if is_panel:
-        return render(request, "plan/_comment_panel.html", context)
-    return render(request, "plan/comments.html", plan_page_context(opened, opened.report) | context)
+        return render(request, "project/_comment_panel.html", context)
+    return render(
+        request, "project/comments.html", plan_page_context(opened, opened.report) | context
+    )
 
 
 def _paginate(

@@ -58,7 +58,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     context |= {"one_save": one_save, "heading": heading, "first": first}
     context["may_duplicate"] = Action.EDIT in opened.team_may
     context["summary"] = without_bookkeeping(change_text(context["found"].after, first))
-    return render(request, "plan/comparison.html", context)
+    return render(request, "project/comparison.html", context)
 
 
 def _read_revision_range(request: PageRequest, row: PlanRow) -> tuple[int, int]:

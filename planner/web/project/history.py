@@ -210,7 +210,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     context["before"] = max(first, opened.row.version - 1)
     context["release"] = last_release(opened.row, since=first)
     context["has_proposal"] = opened.edits_for_team and current_offer(opened.row) is not None
-    return render(request, "plan/history.html", context)
+    return render(request, "project/history.html", context)
 
 
 @plan_page
@@ -237,4 +237,4 @@ def restore(request: PageRequest, code: UUID, number: int) -> HttpResponse:
     context["has_options"] = len(open_options(row, request.user)) > 1
     context["has_proposal"] = not opened.is_guest and current_offer(row) is not None
     context["other_client"] = not present_revisions(row).filter(number=number).exists()
-    return render(request, "plan/restore.html", context)
+    return render(request, "project/restore.html", context)

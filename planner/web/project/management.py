@@ -43,7 +43,7 @@ def delete(request: PageRequest, code: UUID) -> HttpResponse:
         "release": newest_release(opened.row),
         "days": KEPT_DAYS,
     }
-    return render(request, "plans/delete.html", context)
+    return render(request, "project/delete.html", context)
 
 
 @plan_page
@@ -79,7 +79,7 @@ def duplicate(request: PageRequest, code: UUID) -> HttpResponse:
         "client": opened.plan.client.name,
         "is_for_other": form.is_bound or request.GET.get("whom") == "other",
     }
-    return render(request, "plans/duplicate.html", context)
+    return render(request, "project/duplicate.html", context)
 
 
 @plan_page
@@ -102,4 +102,4 @@ def move(request: PageRequest, code: UUID) -> HttpResponse:
             messages.success(request, f"Plan moved to {form.cleaned_data['to']}.")
             report_suspended(request, suspended)
             return redirect(row)
-    return render(request, "plans/move.html", {"row": row, "form": form, "teams": teams})
+    return render(request, "project/move.html", {"row": row, "form": form, "teams": teams})

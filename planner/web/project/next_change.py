@@ -58,7 +58,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         **recommended_context(request, running, preselects=False),
     }
     context |= wishes_context(request, running, context)
-    return render(request, "plan/next_change.html", context)
+    return render(request, "project/next_change.html", context)
 
 
 def _ask_about_work(request: PageRequest, opened: OpenedPlan, option: PlanRow) -> HttpResponse:
@@ -75,7 +75,7 @@ def _ask_about_work(request: PageRequest, opened: OpenedPlan, option: PlanRow) -
     if request.method == "POST":
         return redirect("plan-change", opened.row.code)
     context = {"row": opened.row, "plan": opened.plan, "option": option}
-    return render(request, "plan/unconfirmed_work.html", context)
+    return render(request, "project/unconfirmed_work.html", context)
 
 
 def _open_project_under_way(request: PageRequest, today: PlanRow) -> HttpResponse:

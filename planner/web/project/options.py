@@ -63,7 +63,7 @@ def readable_options(request: PageRequest, opened: OpenedPlan) -> list[PlanRow]:
 def options_context(
     request: PageRequest, opened: OpenedPlan, options: list[PlanRow]
 ) -> dict[str, object]:
-    """Return the context for ``plan/_options.html``, which lists a plan's related plans.
+    """Return the context for ``project/_options.html``, which lists a plan's related plans.
 
     ``options`` holds either alternative plans for the client, or one plan per cluster if the VMs
     were split across clusters. They are listed only if there is more than one.

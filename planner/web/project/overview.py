@@ -88,7 +88,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     if status.waiting_on == WaitingOn.OTHERS and not step.is_waiting:
         context["whose"] = ""
     mark_handover_seen(row.project, request.user)
-    return render(request, "plan/plan.html", context)
+    return render(request, "project/overview.html", context)
 
 
 def _choose_step(

@@ -26,7 +26,7 @@ def turn_for(user: User, row: PlanRow, status: ProjectStatus) -> str:
 
 
 def owner_context(opened: OpenedPlan) -> dict[str, object]:
-    """Return the context of ``plans/_project_owner.html``."""
+    """Return the context of ``project/_project_owner.html``."""
     people = list(possible_owners(opened.row.team))
     owner_id = opened.row.project.owner_id
     return {

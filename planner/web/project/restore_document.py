@@ -77,7 +77,7 @@ def _render_upload_form(
         "form": form,
         "faults": faults,
     }
-    return render(request, "plan/restore_document.html", context)
+    return render(request, "project/restore_document.html", context)
 
 
 def _load_signed_plan(signed_plan: str) -> tuple[str, Plan]:
@@ -105,7 +105,7 @@ def _render_preview(request: PageRequest, opened: OpenedPlan, signed_plan: str) 
         "client_differences": changed_values(plan_to_restore, plan),
         "may_change_client": opened.edits_for_team,
     }
-    return render(request, "plan/restore_document.html", context)
+    return render(request, "project/restore_document.html", context)
 
 
 def _restore_uploaded_plan(request: PageRequest, opened: OpenedPlan) -> HttpResponse:

@@ -72,7 +72,7 @@ def link_page(request: PageRequest, code: UUID, link: int) -> HttpResponse:
         "mail_form": mail_form,
         "password_form": password_form,
     }
-    return render(request, "plan/share_link.html", context)
+    return render(request, "project/share_link.html", context)
 
 
 @plan_page

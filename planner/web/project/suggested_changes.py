@@ -52,7 +52,7 @@ def _render_page(request: PageRequest, opened: OpenedPlan) -> HttpResponse:
         "differences": changed_values(opened.plan, suggested_plan),
         "outlook": preview_changes(opened.report, suggested_report, opened.row.code),
     }
-    return render(request, "plan/suggested_changes.html", context)
+    return render(request, "project/suggested_changes.html", context)
 
 
 def _apply_suggestions(request: PageRequest, opened: OpenedPlan) -> None:

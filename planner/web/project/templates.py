@@ -105,4 +105,4 @@ def save(request: PageRequest, code: UUID) -> HttpResponse:
         else:
             messages.success(request, f"“{name}” was saved to the team library.")
             return redirect(row)
-    return render(request, "plans/template.html", {"row": row, "form": form})
+    return render(request, "project/template.html", {"row": row, "form": form})

@@ -47,7 +47,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "differences": planned_values(opened.plan),
         "may_complete": opened.may_complete,
     }
-    return render(request, "plan/today.html", context)
+    return render(request, "project/today.html", context)
 
 
 @plan_page
@@ -97,7 +97,7 @@ def update(request: PageRequest, code: UUID) -> HttpResponse:
         "is_incomplete": is_incomplete,
         "warnings": [*_new_downtime(opened.plan, followed), *correction.warnings],
     }
-    return render(request, "plan/today_update.html", context)
+    return render(request, "project/today_update.html", context)
 
 
 def _new_downtime(before: Plan, after: Plan) -> list[str]:

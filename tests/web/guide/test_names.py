@@ -39,10 +39,10 @@ MEANT = {
     "Activity": "planner/web/teams/menu.py",
     "Apply fixes": "templates/analysis/",
     "Clients": "planner/web/teams/menu.py",
-    "Create plan": "templates/plans/from_cluster.html",
+    "Create plan": "templates/design/project/from_cluster.html",
     "Erase all data": "templates/teams/client.html",
     "Exclude": "templates/proposal/",
-    "Import VMs": "templates/requirements/requirements.html",
+    "Import VMs": "templates/design/details/requirements.html",
     "More": "templates/grid/_grid",
     "New plan": "templates/plans/list.html",
     "Passkeys": "templates/account/account.html",
@@ -52,11 +52,11 @@ MEANT = {
     "Recycle bin": "planner/web/teams/menu.py",
     "Request approval": "templates/proposal/send/",
     "Restore": "templates/plan/",
-    "Restore from a PDF": "templates/plan/history.html",
-    "Complete the layout": "templates/design/networks.html",
+    "Restore from a PDF": "templates/project/history.html",
+    "Complete the layout": "templates/design/details/networks.html",
     "Team policy": "planner/web/teams/menu.py",
-    "Undo": "templates/plan/_undo.html",
-    "Withdraw": "templates/build/_versions.html",
+    "Undo": "templates/project/_undo.html",
+    "Withdraw": "templates/parts/_versions.html",
 }
 # Labels that a template builds from parts, mapped to the plan page that shows them.
 COMPOSED = {

@@ -42,7 +42,9 @@ def test_announced_verdict_keeps_its_condition():
     report = check(quick_start({}), stage="proposal")
     context = {"request": {"htmx": True}, "outlook": {"after": report}}
 
-    assert "if the hardware is certified" in render_to_string("findings/_change_said.html", context)
+    assert "if the hardware is certified" in render_to_string(
+        "parts/findings/_change_said.html", context
+    )
 
 
 @pytest.mark.parametrize("is_running", [False, True])

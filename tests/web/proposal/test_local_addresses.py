@@ -23,9 +23,9 @@ from planner.services.releases import release_plan, release_proposal
     ],
 )
 def test_local_link_has_a_warning(host, is_local):
-    field = render_to_string("plan/_link_field.html", {"address": f"http://{host}/s/token/"})
+    field = render_to_string("parts/_link_field.html", {"address": f"http://{host}/s/token/"})
     invited = {"email": "carol@example.org", "link": f"http://{host}/join/token/"}
-    invitation = render_to_string("teams/_invited.html", {"invited": invited})
+    invitation = render_to_string("parts/_invited.html", {"invited": invited})
 
     assert ("only on this computer" in field) is is_local
     assert ("only on this computer" in invitation) is is_local

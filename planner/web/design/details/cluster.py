@@ -2,4 +2,4 @@
 
 from planner.web.parts.grid.section import tab_view
 
-page = tab_view("cluster", "design/cluster.html")
+page = tab_view("cluster", "design/details/cluster.html")

@@ -110,7 +110,7 @@ def _render_page(
         "can_take": any(line.offers for line in lines),
         "has_choices": any(line.offers or line.name or library_size for line in lines),
     }
-    return render(request, "design/library.html", context)
+    return render(request, "design/details/library.html", context)
 
 
 def _team_templates(opened: OpenedPlan) -> QuerySet[LibraryEntry]:

@@ -52,4 +52,4 @@ def _describe_renamed_switches(before: Plan, after: Plan) -> str:
     )
 
 
-page = tab_view("networks", "design/networks.html", facts, follow_setup)
+page = tab_view("networks", "design/details/networks.html", facts, follow_setup)

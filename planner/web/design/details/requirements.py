@@ -19,7 +19,7 @@ def _facts(plan: Plan) -> dict[str, Any]:
     }
 
 
-page = tab_view("requirements", "requirements/requirements.html", _facts)
+page = tab_view("requirements", "design/details/requirements.html", _facts)
 
 
 @dataclass(frozen=True, slots=True)

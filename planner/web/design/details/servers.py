@@ -2,4 +2,4 @@
 
 from planner.web.parts.grid.section import tab_view
 
-page = tab_view("servers", "design/servers.html")
+page = tab_view("servers", "design/details/servers.html")

@@ -29,7 +29,7 @@ def page(request: PageRequest, code: UUID, tab: str | None = None) -> HttpRespon
         posted = request.POST.copy()
         posted[TYPE] = request.POST["redesign"]
         request.POST = posted  # type: ignore[assignment]  # a mutable copy
-    response = tab_page(request, code, "storage", tab, "design/storage.html", _facts, None)
+    response = tab_page(request, code, "storage", tab, "design/details/storage.html", _facts, None)
     if new_type and isinstance(response, HttpResponseRedirect):
         return redirect(reverse("plan-wizard", args=[code, "storage"], query={"storage": new_type}))
     return response

@@ -72,7 +72,7 @@ class AddressesForm(StepForm):
     answer ``networks``, except for the ``LAN_ANSWERS``.
     """
 
-    board_template = "wizard/_addresses.html"
+    board_template = "design/networking/_addresses.html"
     columns = COLUMNS
     implied_gateway = ""  # ``clean`` sets this if the LAN's subnet was typed as 10.1.2.254/24.
 
@@ -152,7 +152,7 @@ class AddressesForm(StepForm):
         cells = (name for row in self.cells.values() for name in row.values())
         return stacked(
             side_by_side("cluster_name", "node_names"),
-            Live("networks", Include("wizard/_networks.html", *cells)),
+            Live("networks", Include("design/networking/_networks.html", *cells)),
             side_by_side("domain", "dns_servers"),
             choice("domain_controllers"),
             MoreOptions(

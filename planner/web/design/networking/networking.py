@@ -112,13 +112,15 @@ class NetworkingForm(StepForm):
         if not self.has_tables:
             return stacked(note(TOO_SPECIAL, "networks/nics/", "Edit the NICs"), MoreOptions())
         has_unusual_teaming = self.answers.teaming not in (None, usual_teaming(self.plan))
-        ordered_cards = Live("ordered-cards", Include("wizard/_hint.html", text=self.ordered_cards))
+        ordered_cards = Live(
+            "ordered-cards", Include("design/wizard/_hint.html", text=self.ordered_cards)
+        )
         return stacked(
             ModelLists("adapters"),
             rows(self.cards, f"Network cards in {self.first_nodes}", "Add a card"),
             *(server.layout() for server in self.server_cards),
             ordered_cards if kept_hosts(self.plan) else None,
-            Live("ports", Include("wizard/_ports.html", "ports", table=self.traffic)),
+            Live("ports", Include("design/networking/_ports.html", "ports", table=self.traffic)),
             side_by_side(choice("switches")),
             self.switch_facts.layout(),
             self.routes.layout(),

@@ -110,7 +110,9 @@ class CertificationForm(StepForm):
         self.ask(self._status_field(key), choice, status, plain_label=f"{label} certification")
 
     def layout(self) -> Layout:
-        return stacked(Live("models", Include("wizard/_models.html", *self.fields)), MoreOptions())
+        return stacked(
+            Live("models", Include("design/nodes/_models.html", *self.fields)), MoreOptions()
+        )
 
     def show_result(self, result: Plan) -> None:
         super().show_result(result)

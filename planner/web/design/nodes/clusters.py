@@ -90,7 +90,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "databases": next((cluster for cluster in clusters if DATABASES in cluster.groups), None),
         "can_create": opened.editable and 1 < len(overview.parts) <= MAX_CLUSTERS,
     }
-    return render(request, "design/clusters.html", context)
+    return render(request, "design/nodes/clusters.html", context)
 
 
 @plan_page

@@ -77,14 +77,14 @@ class LicenseQuestions:
             side_by_side("node_edition", "license_kind"),
             Div(
                 side_by_side(*DETAILS),
-                Include("wizard/_hint.html", text=_cores_hint(self.form.plan)),
+                Include("design/wizard/_hint.html", text=_cores_hint(self.form.plan)),
                 css_class="if-licensed",
             ),
             css_class="licenses",
         )
 
     def summary_layout(self) -> Live:
-        return Live("license-summary", Include("wizard/_license_summary.html"))
+        return Live("license-summary", Include("design/nodes/_license_summary.html"))
 
     @property
     def is_answered(self) -> bool:

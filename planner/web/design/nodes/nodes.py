@@ -134,7 +134,9 @@ class NodesForm(StepForm):
             self.ask(name, Choice(label, CONFIRMATION), selection)
 
     def layout(self) -> Layout:
-        counts = Live("node-counts", Include("wizard/_node_counts.html", "nodes", "nodes_other"))
+        counts = Live(
+            "node-counts", Include("design/nodes/_node_counts.html", "nodes", "nodes_other")
+        )
         title = "New servers" if self.host_table else "Nodes"
         table = stacked(
             ModelLists("servers", "processors"), rows(self.table, title, "Add a different server")
@@ -148,13 +150,13 @@ class NodesForm(StepForm):
             )
             return stacked(
                 table,
-                Include("wizard/_hint.html", text=text),
+                Include("design/wizard/_hint.html", text=text),
                 self.licenses.layout(),
                 self.licenses.summary_layout(),
                 features,
             )
-        hint = Include("wizard/_hint.html", text=SUGGESTION_HINT)
-        spare_hint = Div(Include("wizard/_hint.html", text=SPARE_HINT), css_class="if-owned")
+        hint = Include("design/wizard/_hint.html", text=SUGGESTION_HINT)
+        spare_hint = Div(Include("design/wizard/_hint.html", text=SPARE_HINT), css_class="if-owned")
         ownership = stacked(checkbox("owns_servers"), spare_hint if self.host_table else None)
         return stacked(
             self._hosts_layout(),
@@ -179,7 +181,7 @@ class NodesForm(StepForm):
         if self.host_table is None:
             return None
         return Include(
-            "wizard/_host_table.html",
+            "design/nodes/_host_table.html",
             *self.host_table.names,
             table=self.host_table,
             title="Existing hosts (optional)",

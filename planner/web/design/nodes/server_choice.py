@@ -148,7 +148,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "use_note": USE_NOTE,
         **_choices_context(overview),
     }
-    return render(request, "design/server_choice.html", context)
+    return render(request, "design/nodes/server_choice.html", context)
 
 
 def _price_list_preview(form: ServersForm, back: str) -> ListPreview:

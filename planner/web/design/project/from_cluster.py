@@ -109,7 +109,7 @@ def from_cluster(request: PageRequest) -> HttpResponse:
     if plan:
         return start_from_report(request, form, plan)
     context = {"form": form, "can_create": teams.exists(), "script": report_script()}
-    return render(request, "plans/from_cluster.html", context)
+    return render(request, "design/project/from_cluster.html", context)
 
 
 def _ask_if_running(request: PageRequest, team: Team, draft: ValidationDraft) -> HttpResponse:
@@ -119,7 +119,7 @@ def _ask_if_running(request: PageRequest, team: Team, draft: ValidationDraft) ->
         is_running = form.cleaned_data["is_running"] == "yes"
         return start_from_draft(request, team, draft, is_running=is_running)
     context = {"form": form, "team": team, "draft": draft}
-    return render(request, "plans/from_validation_report.html", context)
+    return render(request, "design/project/from_validation_report.html", context)
 
 
 @require_safe

@@ -77,4 +77,6 @@ def from_export(request: PageRequest) -> HttpResponse:
         form = NewPlanForm(request.POST, request.FILES, teams=teams)
         if form.is_valid() and may_import(request, form):
             return start_from_export(request, form, form.plan())
-    return render(request, "plans/from_export.html", {"form": form, "can_create": teams.exists()})
+    return render(
+        request, "design/project/from_export.html", {"form": form, "can_create": teams.exists()}
+    )

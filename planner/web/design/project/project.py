@@ -80,7 +80,7 @@ class ProjectForm(StepForm):
         self.fields["report"] = forms.FileField(
             label="Cluster report (optional)",
             required=False,
-            help_text=render_to_string("wizard/_report_help.html"),
+            help_text=render_to_string("design/project/_report_help.html"),
             widget=forms.FileInput(attrs={"accept": REPORT_TYPES}),
         )
         self.fields["export"] = FilesField(
@@ -102,7 +102,7 @@ class ProjectForm(StepForm):
             Div(
                 self.rooms.count_layout(),
                 choice("environment"),
-                Include("wizard/_hint.html", text=LAB_HINT),
+                Include("design/wizard/_hint.html", text=LAB_HINT),
                 css_class="with-hint",
             ),
             self.rooms.names_layout(),

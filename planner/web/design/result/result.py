@@ -53,21 +53,21 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     context = _shared_context(request, opened)
     if is_description(plan):
         context |= assessment_context(request, opened)
-        return _render(request, opened, "wizard/assessment.html", context)
+        return _render(request, opened, "design/result/assessment.html", context)
     wants_recommendations = "recommended" in request.GET or "selected" in request.GET
     if (wants_recommendations or not plan.is_change) and not opened.stage.is_running:
         context |= recommended_context(request, opened)
     context["refusals"] = migration_refusals(plan)
     context["misplaced_entries"] = list(misplaced_entries(opened))
     if not plan.is_change:
-        return _render(request, opened, "wizard/build_plan.html", context)
+        return _render(request, opened, "design/result/build_plan.html", context)
     context |= tasks_context(request, opened)
     if not request.htmx:
         context |= upgrade_context(plan)
     if context.get("lines"):
-        return _render(request, opened, "wizard/build_plan.html", context)
+        return _render(request, opened, "design/result/build_plan.html", context)
     context["has_no_fix"] = wants_recommendations and not opened.stage.is_running
-    return _render(request, opened, "wizard/change_plan.html", context)
+    return _render(request, opened, "design/result/change_plan.html", context)
 
 
 def _render(
@@ -192,4 +192,4 @@ def health(request: PageRequest, code: UUID) -> HttpResponse:
     if save_form(request, opened, form):
         return back
     context = _shared_context(request, opened) | assessment_context(request, opened) | {name: form}
-    return _render(request, opened, "wizard/assessment.html", context)
+    return _render(request, opened, "design/result/assessment.html", context)

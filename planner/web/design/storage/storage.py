@@ -192,7 +192,7 @@ class StorageForm(StepForm):
             self._row("capacity", "array"),
             self._row(*DRIVES),
             self._row(*CACHE),
-            Live("storage-need", Include("wizard/_storage_need.html")),
+            Live("storage-need", Include("design/storage/_storage_need.html")),
             self.facts.volumes_layout(),
             self._row("array_free", "mpio") if self.plan.is_existing else None,
             self._row("controllers", "storage_cabling"),
@@ -219,7 +219,7 @@ class StorageForm(StepForm):
     def _type_layout(self) -> Live | Include:
         if not self.can_change_type:
             return note(FIXED_TYPE_NOTE, "storage/", "Edit the storage")
-        descriptions = Include("wizard/_storage_types.html", types=TYPES)
+        descriptions = Include("design/storage/_storage_types.html", types=TYPES)
         return Live("storage-type", choice("storage"), descriptions)
 
     def _row(self, *names: str) -> Div | None:

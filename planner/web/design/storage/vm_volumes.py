@@ -89,7 +89,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "restored": form.is_bound and not is_post,
         "has_groups": any(vm.count > 1 for vm in today.plan.vms),
     }
-    return render(request, "wizard/vm_volumes.html", context)
+    return render(request, "design/storage/vm_volumes.html", context)
 
 
 def _save(request: PageRequest, today: OpenedPlan, form: VmVolumesForm) -> bool:

@@ -47,7 +47,9 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "has_proposal": not opened.is_guest and current_offer(opened.row) is not None,
         **_effect(opened, plan),
     }
-    template = "wizard/_calendar.html" if wants_fragment(request) else "wizard/dates.html"
+    template = (
+        "design/tasks/_calendar.html" if wants_fragment(request) else "design/tasks/dates.html"
+    )
     return render(request, template, context)
 
 

@@ -28,7 +28,7 @@ WAVES_ARE_FIXED = (
 
 
 class MigrationForm(TaskForm):
-    page_template = "wizard/migration_form.html"
+    page_template = "design/tasks/migration_form.html"
     is_in_navigation = True
     heading = "How do the VMs move?"
     introduction = (

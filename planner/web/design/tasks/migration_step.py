@@ -40,4 +40,4 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
     }
     if any(wave.vms for wave in change.vm_moves):
         context |= tasks_context(request, opened)
-    return render(request, "wizard/migration.html", context)
+    return render(request, "design/tasks/migration.html", context)

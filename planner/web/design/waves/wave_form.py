@@ -49,7 +49,7 @@ class WaveForm(WorkForm):
     The fields are named after the VMs, so a choice still applies after the waves have changed.
     """
 
-    page_template = "wizard/wave_form.html"
+    page_template = "design/waves/wave_form.html"
     heading = "Choose the waves of these VMs"
     save_label = "Update the waves"
     saved_message = "Waves updated. They now stay as they are until you regroup them."

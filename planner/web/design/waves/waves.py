@@ -92,7 +92,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
         "application_count": len(applications),
         "from_vmware": source_platform(plan) == "vmware",
     }
-    return render(request, "build/move.html", context | _waves_context(request, opened))
+    return render(request, "design/waves/waves.html", context | _waves_context(request, opened))
 
 
 def _data_with_field(form_data: QueryDict | None, field: str) -> QueryDict | None:

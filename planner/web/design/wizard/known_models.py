@@ -45,7 +45,9 @@ class ModelLists(LayoutObject):
 
 @cache
 def _render_list(kind: str) -> str:
-    return render_to_string("wizard/_model_list.html", {"kind": kind, "models": SUGGESTIONS[kind]})
+    return render_to_string(
+        "design/wizard/_model_list.html", {"kind": kind, "models": SUGGESTIONS[kind]}
+    )
 
 
 def describe_models(node: Node) -> str:

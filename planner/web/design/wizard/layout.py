@@ -13,12 +13,12 @@ from planner.web.design.wizard.row_table import RowTable
 
 def choice(name: str) -> Field:
     """Lay out a ``Choice`` field."""
-    return Field(name, template="wizard/_choice.html")
+    return Field(name, template="design/wizard/_choice.html")
 
 
 def checkbox(name: str) -> Field:
     """Lay out a ``Checkbox`` field."""
-    return Field(name, template="wizard/_checkbox.html")
+    return Field(name, template="design/wizard/_checkbox.html")
 
 
 def side_by_side(*fields: Any, only: str = "") -> Div:
@@ -72,7 +72,7 @@ def live_objects(layout: Any) -> Iterator[Live]:
 def rows(table: RowTable, title: str, add: str, help_text: str = "") -> Include:
     """Lay out a table under a title, with a button labeled ``add``."""
     return Include(
-        "wizard/_row_table.html",
+        "design/wizard/_row_table.html",
         *table.names,
         table=table,
         title=title,
@@ -83,7 +83,7 @@ def rows(table: RowTable, title: str, add: str, help_text: str = "") -> Include:
 
 def note(text: str, page: str, link: str) -> Include:
     """Describe what a step cannot express, with a link to the plan's page that can."""
-    return Include("wizard/_note.html", text=text, page=page, link=link)
+    return Include("design/wizard/_note.html", text=text, page=page, link=link)
 
 
 class MoreOptions(LayoutObject):
@@ -104,4 +104,4 @@ class MoreOptions(LayoutObject):
             "fields": self.get_rendered_fields(form, context, **options),  # type: ignore[no-untyped-call]
             "is_open": self.is_answered or form.is_changed(*names) or has_errors,
         }
-        return render_to_string("wizard/_more_options.html", values)  # type: ignore[arg-type]  # the keys are names
+        return render_to_string("design/wizard/_more_options.html", values)  # type: ignore[arg-type]  # the keys are names

@@ -150,4 +150,4 @@ def _render(
         "outdated": outdated,
         "restored": "restore" in request.GET,
     }
-    return render(request, "wizard/step.html", context)
+    return render(request, "design/wizard/step.html", context)

@@ -113,5 +113,5 @@ class OriginChoice:
     def layout(self, css_class: str = "") -> Div | None:
         if self.name not in self.form.fields:
             return None
-        note = Live(f"{self.name}-note", Include("wizard/_hint.html", text=self.note))
+        note = Live(f"{self.name}-note", Include("design/wizard/_hint.html", text=self.note))
         return Div(choice(self.name), note, css_class=f"with-hint {css_class}".strip())

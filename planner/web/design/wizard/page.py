@@ -51,11 +51,11 @@ def _can_draw_hosts(plan: Plan) -> bool:
 def render_live(request: PageRequest, context: dict[str, Any]) -> HttpResponse:
     """Respond to a live check, or to the request for its fix buttons that follows it."""
     if "offer_fixes" not in request.POST:
-        return render(request, "wizard/_live.html", context)
+        return render(request, "design/wizard/_live.html", context)
     shown_keys = request.POST.get("fixable", "").split()
     if context.get("fixable", shown_keys) == shown_keys:
         return HttpResponse(status=HTTPStatus.NO_CONTENT)
-    return render(request, "wizard/_checks.html", context)
+    return render(request, "design/step_checks/_checks.html", context)
 
 
 def _comparison(step: Step, plan: Plan) -> dict[str, str]:

@@ -139,7 +139,11 @@ class RoomRoutes:
     def layout(self) -> Div | None:
         if not self.is_asked:
             return None
-        hint = Include("wizard/_hint.html", text=ROUTES_HINT) if self.form.plan.assumed else None
+        hint = (
+            Include("design/wizard/_hint.html", text=ROUTES_HINT)
+            if self.form.plan.assumed
+            else None
+        )
         return Div(
             choice("routes"),
             side_by_side("route_gbps", "round_trip_ms"),

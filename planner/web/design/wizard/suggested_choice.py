@@ -40,5 +40,5 @@ class SuggestedChoice:
 
 
 def suggested_layout(name: str, suggestion: str) -> Live:
-    marker = Include("wizard/_suggested_choice.html", name=name, suggestion=suggestion)
+    marker = Include("design/wizard/_suggested_choice.html", name=name, suggestion=suggestion)
     return Live(f"{name}-choice", choice(name), marker)

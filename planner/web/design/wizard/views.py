@@ -199,4 +199,4 @@ def _render(
     if opened.edits_for_team and "new_option" in (request.POST or request.GET):
         has_proposal = current_offer(opened.row) is not None
         context["new_option"] = {"goto": "proposal/" if has_proposal else ""}
-    return render(request, "wizard/step.html", context)
+    return render(request, "design/wizard/step.html", context)

@@ -155,7 +155,7 @@ def _render_page(
         "too_large": too_large(vms),
         "idle": list(idle(vms)),
     }
-    return render(request, "requirements/existing.html", context)
+    return render(request, "design/workload/existing.html", context)
 
 
 def _scope_context(overview: MoveOverview, stored_data: StoredMove) -> dict[str, object]:

@@ -72,7 +72,7 @@ def start(request: PageRequest, code: UUID) -> HttpResponse:
             return redirect(job)
     pending_imports = vm_uploads.pending_import(opened.row, request.user).defer("content", "files")
     context = {**_frame_context(opened, origin), "form": form, "held": pending_imports}
-    return render(request, "requirements/import_vms.html", context)
+    return render(request, "design/workload/import_vms.html", context)
 
 
 @plan_page
@@ -96,8 +96,8 @@ def reading(request: PageRequest, code: UUID, reading: UUID) -> HttpResponse:
         "worker": live_workers().exists(),
     }
     if wants_fragment(request):
-        return render(request, "requirements/_import_reading.html", context)
-    return render(request, "requirements/import_reading.html", context)
+        return render(request, "design/workload/_import_reading.html", context)
+    return render(request, "design/workload/import_reading.html", context)
 
 
 @plan_page
@@ -146,8 +146,8 @@ def choose(request: PageRequest, code: UUID, vm_import: UUID) -> HttpResponse:
         row_filter = request.GET.get("only", "")
         context["shown"] = build_preview_context(plan, merge, row_filter, request.GET.get("page"))
     if wants_fragment(request):
-        return render(request, "requirements/_import_review.html", context)
-    return render(request, "requirements/import_review.html", context)
+        return render(request, "design/workload/_import_review.html", context)
+    return render(request, "design/workload/import_review.html", context)
 
 
 def _merge_selected_vms(

@@ -279,22 +279,22 @@ class WorkloadForm(StepForm):
     def layout(self) -> Layout:
         return stacked(
             self._vms_layout(),
-            Include("wizard/_powered_off.html"),
+            Include("design/workload/_powered_off.html"),
             side_by_side(choice("growth"), choice("failures")),
             self.backup.layout(),
             MoreOptions(side_by_side("growth_other", "failures_other"), side_by_side(RATIO)),
         )
 
     def _vms_layout(self) -> Layout:
-        importer = Include("wizard/_vm_import.html")
+        importer = Include("design/workload/_vm_import.html")
         if not self.rows:
             count = pluralize(sum(vm.count for vm in self.answers.vms), "VM")
             text = f"The plan lists {count} individually."
             return stacked(note(text, "requirements/", "Edit the VM list"), importer)
         cells = [name for name in self.fields if name.startswith("vm_")]
-        table = [Include("wizard/_vm_table.html", *cells)]
+        table = [Include("design/workload/_vm_table.html", *cells)]
         if self.plan.is_change:
-            table.append(Include("wizard/_hint.html", text=CHANGE_HINT))
+            table.append(Include("design/wizard/_hint.html", text=CHANGE_HINT))
         hint = f"{TOTALS_HINT} {ORIGINS_HINT}" if self.plan.moves_from_hosts else TOTALS_HINT
         return stacked(
             choice("entry"),
@@ -302,7 +302,7 @@ class WorkloadForm(StepForm):
             Div(
                 side_by_side("total_vms", "total_vcpus"),
                 side_by_side("total_memory", "total_disk"),
-                Include("wizard/_hint.html", text=hint),
+                Include("design/wizard/_hint.html", text=hint),
                 css_class="if-totals",
             ),
             Div(importer, css_class="if-list"),

@@ -59,7 +59,7 @@ class GroupLayout(LayoutObject):
             layout.render(form, context, template_pack) for layout in self.fields
         )
         values = {"shown": shown_html, "folded": folded_html, **self.details}
-        return render_to_string("grid/_field_group.html", values)
+        return render_to_string("parts/grid/_field_group.html", values)
 
 
 class NameChoice(LayoutObject):
@@ -87,7 +87,7 @@ class NameChoice(LayoutObject):
             "label": label,
             "of": self.item_title,
         }
-        return render_to_string("grid/_name_choice.html", template_context)
+        return render_to_string("parts/grid/_name_choice.html", template_context)
 
 
 class PartForm(forms.Form):

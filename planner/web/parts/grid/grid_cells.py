@@ -98,7 +98,7 @@ class GridCell:
             notes = _attributes(("aria-invalid", "true"), ("aria-describedby", f"{self.id}-e"))
         html = format_html(_INPUT_HTML[self._input_kind], **self._html_values, notes=notes)
         if self.errors:
-            html += render_to_string("grid/_cell_errors.html", {"cell": self})
+            html += render_to_string("parts/grid/_cell_errors.html", {"cell": self})
         return html
 
     @property

@@ -73,7 +73,7 @@ def remove_item(
         "places": [position_text(opened.plan, place).removesuffix(",") for place in places],
         "refused": request.method == "POST",
     }
-    return render(request, "grid/remove_item.html", context)
+    return render(request, "parts/grid/remove_item.html", context)
 
 
 def growing_list_or_404(page: str, kind: str) -> tuple[PlanSection, ListSpec]:

@@ -25,7 +25,7 @@ from planner.web.parts.grid.row_paste import paste_into_row_grid
 
 @dataclass(slots=True)
 class Line:
-    """A ``RowGrid`` row as rendered by ``grid/_grid_row.html``.
+    """A ``RowGrid`` row as rendered by ``parts/grid/_grid_row.html``.
 
     ``marks`` maps field names to notes that are shown with those cells.
     """

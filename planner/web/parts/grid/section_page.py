@@ -169,7 +169,7 @@ def render_item(
     context = _form_context(request, opened, location, form, submitted)
     context["has_assumed"] = mark_assumed(opened.plan, section, form)
     context["free_addresses"] = show_free_addresses(form, (), others) if opened.editable else 0
-    return render(request, "grid/item.html", {**context, **extra})
+    return render(request, "parts/grid/item.html", {**context, **extra})
 
 
 def _form_context(
@@ -231,7 +231,7 @@ def findings_response(
     context |= {"unreadable": not is_valid, "still_named": dangling_count, "answered": True}
     context |= {"create_offers": form.create_offers, "create_all": form.create_all}
     context["outlook"] = preview_changes(opened.report, context["report"], opened.row.code)
-    return render(request, "grid/_live_outcome.html", context)
+    return render(request, "parts/grid/_live_outcome.html", context)
 
 
 def _findings_context(

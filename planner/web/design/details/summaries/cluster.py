@@ -28,7 +28,7 @@ from planner.web.design.details.summaries.parts import (
     count_figure,
 )
 
-OUTCOMES = "design/summaries/_quorum_outcomes.html"
+OUTCOMES = "design/details/summaries/_quorum_outcomes.html"
 RATINGS = {ClusterFate.RUNS: "pass", ClusterFate.CHANCE: "warn", ClusterFate.STOPS: "fail"}
 
 

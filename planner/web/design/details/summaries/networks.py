@@ -26,7 +26,7 @@ def summarize(plan: Plan) -> Summary:
         for group in groups
         if ports(group.nodes[0])
     ]
-    template = "design/summaries/_ports.html" if wirings else ""
+    template = "design/details/summaries/_ports.html" if wirings else ""
     panels = tuple(Panel("Node ports", tab, template=template) for tab in ("networks", "nics"))
     return Summary(tuple(_figures(plan)), panels, {"wirings": wirings})
 
