@@ -48,7 +48,7 @@ BODIES = {  # the files that REST calls post
 }
 DOCUMENTS = ("build_plan", "build_plan_word", "build_kit", "proposal", "proposal_word")
 SKIPPED = {
-    "The navigation lists its pages": """plan-wizard plan-requirements-tab plan-servers-tab
+    "The navigation lists its pages": """plan-wizard plan-workload-tab plan-servers-tab
         plan-networks-tab plan-storage-tab plan-cluster-tab""",
     "It is timed as a document": """plan-pdf plan-export plan-documents-download plan-proposal-pdf
         plan-proposal-word plan-proposal-files shared-pdf get_document download_document""",
@@ -57,8 +57,8 @@ SKIPPED = {
         team-library-entry team-client-erase team-recycle-bin-delete""",
     "bench.change_plan and bench.recommendation time a running cluster": """plan-change plan-today
         plan-today-update plan-changes plan-health plan-upgrade-method plan-vm-volumes""",
-    "bench.large_workloads and bench.sizing time uploads": """plan-requirements-reading
-        plan-requirements-import-review choose_servers import_registers""",
+    "bench.large_workloads and bench.sizing time uploads": """plan-workload-reading
+        plan-workload-import-review choose_servers import_registers""",
     "It is one step of an edit": """plan-tasks-wave plan-networks-layout plan-findings-fix
         plan-proposal-paper-order plan-assumption-review plan-proposal-send-withdraw-plan
         send_offer_dates release_offer""",

@@ -272,7 +272,7 @@ def test_undoing_client_change_hides_new_client_from_guests_share_links_and_expo
             guest.get(plan_url(name, row, 2))
             for name in ("plan-history-restore", "plan-documents-release")
         ),
-        guest.post(plan_url("plan-requirements-tab", row, "engagement"), {"version": 2}),
+        guest.post(plan_url("plan-workload-tab", row, "engagement"), {"version": 2}),
         undo(guest, row),
         *(Web().get(f"/api/plans/{row.code}/{path}", headers=bearer) for path in paths),
     ]

@@ -68,7 +68,7 @@ def test_guest_cannot_remove_former_clients_build_log(row, change_client, sign_i
     change_client()
 
     sent = {"remove_file": f"record-{NODE}.csv"}
-    page = sign_in(mallory).post(plan_url("plan-documents-tick", row), sent, follow=True)
+    page = sign_in(mallory).post(plan_url("plan-steps-tick", row), sent, follow=True)
 
     assert logged_revisions(row) == [1]
     assert "Nothing was removed" in page.text
@@ -85,7 +85,7 @@ def test_new_clients_build_log_is_stored_and_removed_separately(
     upload_log(web, row)
     assert logged_revisions(row) == [1, 2]
 
-    web.post(plan_url("plan-documents-tick", row), {"remove_file": f"record-{NODE}.csv"})
+    web.post(plan_url("plan-steps-tick", row), {"remove_file": f"record-{NODE}.csv"})
     assert logged_revisions(row) == [1]
 
 

@@ -125,7 +125,7 @@ WRITES = (
         "import the workbook",
         "Revision",
         {OPTION: EDITORS, CLOSED: NOBODY},
-        lambda s, _: s.confirmation("plan-documents-import", s.workbook),
+        lambda s, _: s.confirmation("plan-build-workbook-import", s.workbook),
         lambda s, _: s.rest("POST", "registers/", file=a_file(s.workbook)),
     ),
     Write(
@@ -188,7 +188,7 @@ WRITES = (
         "send new dates",
         "NewDates",
         {LATE: TEAM_EDITORS},
-        lambda s, _: s.page("plan-documents-dates", **s.dates_form),
+        lambda s, _: s.page("plan-order-dates", **s.dates_form),
         lambda s, _: s.rest("POST", "offer/dates/"),
     ),
     Write(

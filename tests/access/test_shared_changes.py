@@ -94,7 +94,7 @@ def test_form_keeps_input_when_guest_is_denied_change_that_affects_all_project_o
     project, mallory, sign_in
 ):
     web, before = sign_in(mallory), stored()
-    address = reverse("plan-requirements-tab", args=[project["B"].code, "engagement"])
+    address = reverse("plan-workload-tab", args=[project["B"].code, "engagement"])
     data = form_data(web.get(address))
     contact = next(name for name in data if name.endswith("contact"))
 
@@ -183,7 +183,7 @@ def test_team_viewer_who_is_guest_editor_of_one_option_cannot_change_project(
 
 
 @pytest.mark.parametrize(
-    ("route", "slug"), [("plan-requirements-tab", "engagement"), ("plan-wizard", "project")]
+    ("route", "slug"), [("plan-workload-tab", "engagement"), ("plan-wizard", "project")]
 )
 def test_guest_is_told_about_shared_values_before_typing(
     project, alice, mallory, sign_in, route, slug

@@ -32,7 +32,7 @@ def guest(option, mallory):
 def test_pages_name_the_fault_only_for_the_team(option, web, guest):
     for url in (
         reverse("plan-wizard-result", args=[option.code]),
-        reverse("plan-documents-progress", args=[option.code]),
+        reverse("plan-steps", args=[option.code]),
         f"/plans/{option.code}/documents/build-plan/",
     ):
         for_guest = guest.get(url).text

@@ -145,12 +145,12 @@ class Job(Order):
 
     @property
     def order_lines(self):
-        groups = self.get("plan-documents-order").context["groups"]
+        groups = self.get("plan-order").context["groups"]
         return [line for _, lines in groups for line in lines]
 
     @property
     def workbook(self):
-        data = self.get("plan-documents-order-workbook").content
+        data = self.get("plan-order-workbook").content
         headers, *lines = openpyxl.load_workbook(io.BytesIO(data)).active.values
         return [dict(zip(headers, line, strict=True)) for line in lines]
 
@@ -171,7 +171,7 @@ class Job(Order):
 
     @property
     def differences(self):
-        return list(self.get("plan-documents-order").context["differences"])
+        return list(self.get("plan-order").context["differences"])
 
     @property
     def steps(self):

@@ -66,7 +66,7 @@ def from_task_list(web, row):
 
 
 def from_waves_page(web, row):
-    page = html(web.get(reverse("plan-move", args=[row.code])))
+    page = html(web.get(reverse("plan-waves", args=[row.code])))
     for line in page.xpath("//tr[starts-with(@id, 'wave-')]"):
         cells = {cell.get("data-label"): text_of(cell) for cell in line.findall("td")}
         yield {

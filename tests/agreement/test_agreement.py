@@ -45,8 +45,8 @@ class Outputs:
         self.document = build_plan_document(
             self.plan, info, None if self.plan.is_change else "build"
         )
-        self.workbook = self.get("plan-move-workbook").content
-        self.calendar = self.get("plan-move-calendar").content
+        self.workbook = self.get("plan-waves-workbook").content
+        self.calendar = self.get("plan-waves-calendar").content
 
     def get(self, name):
         return self.web.get(reverse(name, args=[self.row.code]))

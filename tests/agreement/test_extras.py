@@ -103,7 +103,7 @@ def test_all_outputs_agree_on_what_is_sold(web, team, alice, kind):
 def test_waves_move_the_physical_server_but_no_new_vm(web, team, alice, kind):
     job = Job(enter_request(web, stored(design(kind), team, alice), alice), alice)
 
-    listed = list(pages.from_workbook(job.get("plan-move-workbook").content))
+    listed = list(pages.from_workbook(job.get("plan-waves-workbook").content))
     shown = list(pages.from_waves_page(web, job.row))
     proposed = list(documents.from_proposal(job.proposal))
 

@@ -25,7 +25,7 @@ def test_outputs_agree_on_standalone_hosts_without_any_settings(team, alice, sig
 
     printed, page, download = (
         web.get(reverse(name, args=[row.code]))
-        for name in ("plan-documents-print", "plan-move", "plan-move-workbook")
+        for name in ("plan-documents-print", "plan-waves", "plan-waves-workbook")
     )
 
     book = openpyxl.load_workbook(io.BytesIO(download.content))

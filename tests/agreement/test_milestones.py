@@ -81,18 +81,20 @@ def from_proposal(document, start):
 
 
 def milestones_by_output(order, document):
-    progress = html(order.get("plan-documents-progress"))
+    progress = html(order.get("plan-steps"))
     listed = progress.xpath("//*[@id='dates']/ul/li")
     printed = re.search(r"Project dates\. +(.*?\d{4}\.)(?! [A-Z][\w ]+: \d)", words(document))[1]
     outputs = {
         "Steps": _labeled_days(map(text_of, listed)),
         "plan": _labeled_days(printed.split(". ")),
-        "calendar": from_calendar(order.get("plan-move-calendar").content),
+        "calendar": from_calendar(order.get("plan-waves-calendar").content),
     }
     for step in documents.blocks(document, StepBlock):
         if step.title == "Hand over the documentation":
             outputs["step"] = {"Handover": days(dict(step.facts)["When"])}
-    steps = openpyxl.load_workbook(io.BytesIO(order.get("plan-registers").content))["Build steps"]
+    steps = openpyxl.load_workbook(io.BytesIO(order.get("plan-build-workbook").content))[
+        "Build steps"
+    ]
     for cells in steps.values:
         if match := re.search(r"Hand over the documentation\nWhen: (.*)", str(cells[1])):
             outputs["workbook"] = {"Handover": days(match[1])}

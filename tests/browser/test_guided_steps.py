@@ -46,7 +46,7 @@ def test_commands_are_copied_and_ticks_are_saved_or_reported_on_a_phone(scripted
     step, following = steps[at : at + 2]
     page.set_viewport_size({"width": 390, "height": 844})
     page.context.grant_permissions(["clipboard-read", "clipboard-write"])
-    url = reverse("plan-documents-progress", args=[row.code], query={"at": step.number})
+    url = reverse("plan-steps", args=[row.code], query={"at": step.number})
     sign_in(page, alice.email, url)
     code = page.locator("#selected-step .step-code")
 
@@ -71,7 +71,7 @@ def test_commands_are_copied_and_ticks_are_saved_or_reported_on_a_phone(scripted
     page.context.set_offline(True)
     expect_ticks_to_fail(page, following, "The server did not respond.")
     page.context.set_offline(False)
-    tick_url = f"**{reverse('plan-documents-tick', args=[row.code])}"
+    tick_url = f"**{reverse('plan-steps-tick', args=[row.code])}"
     page.route(tick_url, lambda route: route.fulfill(status=500))
     expect_ticks_to_fail(page, following, "The server did not respond.")
     page.unroute(tick_url)
@@ -87,7 +87,7 @@ def open_step_for_each_node(page, team, alice):
     step = next(
         task for task in all_tasks(row.document) if len(task.nodes) == 3 and not task.is_done_once
     )
-    url = reverse("plan-documents-progress", args=[row.code], query={"at": step.number})
+    url = reverse("plan-steps", args=[row.code], query={"at": step.number})
     sign_in(page, alice.email, url)
     return row, step
 
@@ -98,7 +98,7 @@ def test_taps_during_a_slow_request_are_all_saved(scripted, team, alice):
     following = all_tasks(row.document)[0]
     held = []
     page.route(
-        "**" + reverse("plan-documents-tick", args=[row.code]),
+        "**" + reverse("plan-steps-tick", args=[row.code]),
         lambda route: held.append(route),
         times=1,
     )
@@ -118,7 +118,7 @@ def test_tick_that_gets_no_answer_is_undone(scripted, team, alice):
     row, step = open_step_for_each_node(page, team, alice)
     assert 0 < page.evaluate("htmx.config.timeout") < 60_000
     page.evaluate("htmx.config.timeout = 300")
-    page.route("**" + reverse("plan-documents-tick", args=[row.code]), lambda route: None)
+    page.route("**" + reverse("plan-steps-tick", args=[row.code]), lambda route: None)
     checkbox = page.get_by_label(f"Mark as done: {step.number} ")
 
     checkbox.click()

@@ -139,14 +139,14 @@ def test_pages_of_a_job_with_a_risk_are_accessible_at_each_stage(page, team, ali
     press(page, page.locator("a[href*='/findings/fix/']").first)
     expect(page.locator("h1")).to_have_text("Review this fix")
     found["fix"] = barriers(page)
-    for route in ("plan", "plan-documents-order", "plan-documents-tests", "plan-handover"):
+    for route in ("plan", "plan-order", "plan-acceptance-tests", "plan-handover"):
         page.goto(order.url(route))
         found[route] = barriers(page)
     press(page, page.get_by_role("button", name="Mark as in operation"))
     expect(page.locator("h1")).to_have_text("Mark as in operation although work is open?")
     found["open work"] = barriers(page)
     complete_steps(row, alice, slice(12))
-    page.goto(order.url("plan-documents-progress"))
+    page.goto(order.url("plan-steps"))
     expect(page.get_by_role("button", name="Copy").first).to_be_visible()
     found["steps"] = barriers(page)
     page.set_viewport_size({"width": 390, "height": 844})

@@ -144,7 +144,7 @@ def test_results_for_removed_steps_and_tests_are_still_shown(sign_in, team, alic
     )
     build_records.mark_tasks_complete(row=row, done=[(removed, ONCE)], by=alice)
 
-    page = sign_in(alice).get(reverse("plan-documents-progress", args=[row.code])).text
+    page = sign_in(alice).get(reverse("plan-steps", args=[row.code])).text
     current, _, earlier = page.partition("Results for earlier steps")
     log = list(texts_of(build_record(plan, replace(INFO, attempts=build_records.attempts(row)))))
     assert (kept.new, kept.faults) == (1, ())

@@ -183,7 +183,7 @@ class Deal:
 
     def enter_delivery(self, key, day, **data):
         version = current_offer(self.first).version
-        return self.post("plan-documents-delivery", key, delivery_on=day, version=version, **data)
+        return self.post("plan-order-delivery", key, delivery_on=day, version=version, **data)
 
     def send_dates(self):
         etag = f'"{current_offer(self.first).version}"'

@@ -7,7 +7,7 @@ from tests.orders.deal import SIGNATORY, UPS, whole
 from tests.support.jobs import open_page
 from tests.web.wizard.pages import browser_of, visit
 
-GUEST_PAGES = ("plan", "plan-history", "plan-documents-order", "plan-handover")
+GUEST_PAGES = ("plan", "plan-history", "plan-order", "plan-handover")
 
 
 def check_api(machine):
@@ -31,7 +31,7 @@ def check_team_pages(machine):
     deal, model = machine.deal, machine.model
     key = model.chosen or machine.keys[0]
     overview = deal.page("plan", key)
-    order_page = None if machine.is_assessment else deal.page("plan-documents-order", key)
+    order_page = None if machine.is_assessment else deal.page("plan-order", key)
     _check_overview_actions(machine, overview, deal.option(key))
     if order_page:
         assert _has_button(order_page, "stage", "ordered") == model.allows_mark("ordered", key)

@@ -39,7 +39,7 @@ def test_ordered_assessment_sells_no_planned_change(assessed):
     for text in (assessed.text("plan"), assessed.text("plan", "A"), assessed.line()):
         assert "Deliver the assessment" in text
     assert "Accepted on" not in assessed.text("plan", "A")
-    assert assessed.page("plan-documents-order", "A").texts("//h1")[0].startswith("The change")
+    assert assessed.page("plan-order", "A").texts("//h1")[0].startswith("The change")
 
 
 def test_send_says_that_the_change_replaces_the_assessment(assessed):
@@ -54,10 +54,10 @@ def test_new_dates_withdraw_a_revision_that_would_bring_back_the_old_ones(deal):
     deal.price().publish().accept(1, "B")
     deal.price(day_rate=1100).publish()
     deal.enter_delivery("B", timezone.localdate() + datetime.timedelta(weeks=20))
-    page = deal.page("plan-documents-order", "B")
+    page = deal.page("plan-order", "B")
     assert "withdraws proposal version 2" in page.text
 
-    deal.post("plan-documents-dates", "B", shown=shown_dates(page))
+    deal.post("plan-order-dates", "B", shown=shown_dates(page))
     deal.accept(2, "B")
     deal.sign(2, "B")
 
@@ -76,7 +76,7 @@ def test_revision_with_the_new_dates_stays_open(deal):
     deal.price().publish().accept(1, "B")
     deal.enter_delivery("B", timezone.localdate() + datetime.timedelta(weeks=20))
     deal.price(day_rate=1100).publish()
-    assert "withdraws" not in deal.text("plan-documents-order", "B")
+    assert "withdraws" not in deal.text("plan-order", "B")
 
     assert deal.send_dates().status_code == 204
 
@@ -87,11 +87,11 @@ def test_page_that_did_not_announce_a_withdrawal_withdraws_nothing(deal):
     deal.price().publish().accept(1, "B")
     late = timezone.localdate() + datetime.timedelta(weeks=20)
     deal.enter_delivery("B", late)
-    page = deal.page("plan-documents-order", "B")
+    page = deal.page("plan-order", "B")
     deal.enter_delivery("B", "")
     deal.price(day_rate=1100).publish().enter_delivery("B", late)
 
-    deal.post("plan-documents-dates", "B", shown=shown_dates(page))
+    deal.post("plan-order-dates", "B", shown=shown_dates(page))
 
     assert not deal.version(2).withdrawn_at
     assert not deal.version(1).new_dates.exists()
@@ -159,7 +159,7 @@ def test_assessment_gets_new_dates_although_a_change_is_planned(assessed):
 
     assessed.price(options=options, start_on=str(start - datetime.timedelta(start.weekday())))
 
-    assert assessed.page("plan-documents-order").tree.xpath("//form[@id='new-dates']")
+    assert assessed.page("plan-order").tree.xpath("//form[@id='new-dates']")
 
 
 def test_signed_order_replaces_an_earlier_decline_in_the_api(deal):

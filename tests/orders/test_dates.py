@@ -53,7 +53,7 @@ def test_order_shows_the_dates_of_the_draft_only_as_new_dates(deal):
     enter_on_dates(deal, start_on=accepted.start + 4 * WEEK)
     deal.sign(1, "B")
 
-    page = deal.page("plan-documents-order", "B")
+    page = deal.page("plan-order", "B")
     heading, *_ = page.texts("//main//h1")
     (delivery,) = page.texts("//form[@id='delivery']")
     assert date(accepted.order_by) in heading
@@ -67,7 +67,7 @@ def test_late_delivery_leads_to_one_page_and_edits_no_draft(ordered):
 
     overview = ordered.page("plan", "B")
     links = overview.tree.xpath("//main//a[starts-with(normalize-space(), 'Review')]/@href")
-    order_url = reverse("plan-documents-order", args=[ordered.option("B").code])
+    order_url = reverse("plan-order", args=[ordered.option("B").code])
     assert [link.partition("#")[0] for link in links] == [order_url] * 2
     assert "Draft" not in overview.texts("//main")[0]
     assert not ordered.page("plan-proposal-send", "B").tree.xpath("//form[@id='new-dates']")
@@ -92,7 +92,7 @@ def test_consultant_is_warned_of_a_renewal_before_the_client(migration, days_aft
     migration.publish().accept(1, "A")
 
     migration.enter_delivery("A", late_delivery)
-    page = migration.page("plan-documents-order")
+    page = migration.page("plan-order")
     warnings = page.texts("//form[@id='new-dates']/preceding-sibling::p[contains(@class, 'alert')]")
     submit(page, "Publish the new dates")
 
@@ -128,9 +128,7 @@ def test_delivery_more_than_a_year_late_is_saved_when_it_is_submitted_again(orde
     last_day = calendar(offer_json.loads(ordered.version(1).document)).delivery.end + 365 * DAY
     ordered.enter_delivery("B", last_day)
 
-    asked = submit(
-        ordered.page("plan-documents-order", "B"), "Save date", delivery_on=last_day + DAY
-    )
+    asked = submit(ordered.page("plan-order", "B"), "Save date", delivery_on=last_day + DAY)
     assert saved_delivery(ordered) == str(last_day)
     asked = submit(asked, "Save date", delivery_on=last_day + WEEK)
     assert saved_delivery(ordered) == str(last_day)
@@ -167,9 +165,7 @@ def test_wave_before_its_cluster_was_built_gets_a_question(migration):
     def done_on():
         return done_tasks(row, row.document, change)[key].date()
 
-    asked = submit(
-        migration.page("plan-documents-progress"), "Save date", task=key, done_on=yesterday
-    )
+    asked = submit(migration.page("plan-steps"), "Save date", task=key, done_on=yesterday)
     assert done_on() == timezone.localdate()
     submit(asked, "Save date")
     assert done_on() == yesterday

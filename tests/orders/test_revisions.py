@@ -29,7 +29,7 @@ def ordered(deal):
 
 def order_on_pages(deal):
     """Return what the team's pages and the API say about the order."""
-    overview, order = deal.page("plan", "B"), deal.page("plan-documents-order", "B")
+    overview, order = deal.page("plan", "B"), deal.page("plan-order", "B")
     option = deal.options()["B"]
     return {
         "options": overview.texts("//table[@aria-labelledby='options']//tr[th/a='Option B']/*"),

@@ -75,8 +75,8 @@ def test_documents_imports_and_api_are_rate_limited_per_user(sign_in, alice, bob
         for name in (
             "documents-make",
             "history-make-annex",
-            "requirements-import",
-            "documents-import",
+            "workload-import",
+            "build-workbook-import",
         )
     )
     made = f"/api/plans/{row.code}/documents/"

@@ -7,7 +7,7 @@ from tests.second_week.person import main_form
 from tests.second_week.work_actions import tick
 from tests.support.stages import upload_report as store_report
 
-ORDER, TESTS, SIGN_OFF = "plan-documents-order", "plan-documents-tests", "plan-handover"
+ORDER, TESTS, SIGN_OFF = "plan-order", "plan-acceptance-tests", "plan-handover"
 OPEN_BOXES = "//*[@id='ticks']//input[@name='done']/@value"
 
 
@@ -23,7 +23,7 @@ def finish_all_steps(week, person):
     week.look()
     if week.board.open:
         tick(week, person, week.board, week.board.steps)
-    page = person.open(week.url("plan-documents-progress"))
+    page = person.open(week.url("plan-steps"))
     person.submit(page.get_element_by_id("ticks"), {"done": page.xpath(OPEN_BOXES)})
 
 

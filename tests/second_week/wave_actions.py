@@ -56,7 +56,7 @@ def import_again(week, person):
     upload = hold_inventory(
         row=week.option, by=person.user, inventory=export(sizes), file_name="vms.xlsx"
     )
-    url = week.url("plan-requirements-import-review", upload.code)
+    url = week.url("plan-workload-import-review", upload.code)
     version = person.open(url).xpath("//input[@name='version']/@value")[0]
     uploaded_on = timezone.localdate()
     yield

@@ -120,7 +120,7 @@ class Week(Story):
         return reverse(name, args=[self.option.code, *arguments], query=query)
 
     def step_url(self, number):
-        return self.url("plan-documents-progress", at=number)
+        return self.url("plan-steps", at=number)
 
     def tasks_url(self, **query):
         return self.url("plan-wizard", tasks_step(self.plan).slug, **query)

@@ -17,7 +17,7 @@ from tests.support.projects import reloaded
 from tests.web.plan.test_returning_client import hardware
 from tests.web.wizard.pages import open_step, visit
 
-ORDER = "plan-documents-order"
+ORDER = "plan-order"
 OWN_DESIGN = {"planned": "other"}  # none of the suggested changes
 
 

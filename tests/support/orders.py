@@ -84,8 +84,8 @@ class Order:
     def send(self, note=""):
         """Send the dates that the Order page shows."""
         web = self.web
-        form = form_data(web.get(self.url("plan-documents-order")), "new-dates")
-        return web.post(self.url("plan-documents-dates"), form | {"note": note}, follow=True)
+        form = form_data(web.get(self.url("plan-order")), "new-dates")
+        return web.post(self.url("plan-order-dates"), form | {"note": note}, follow=True)
 
     def finish(self, *keys):
         """Complete the steps of these tasks of a migration today."""
@@ -99,11 +99,11 @@ class Order:
     @property
     def milestones(self):
         """Map each title under Dates on Steps to its days."""
-        return dict(self.get("plan-documents-progress").context["milestones"])
+        return dict(self.get("plan-steps").context["milestones"])
 
     @property
     def unsent_dates(self):
-        return self.get("plan-documents-order").context.get("unsent_dates")
+        return self.get("plan-order").context.get("unsent_dates")
 
     @property
     def moves(self):

@@ -39,7 +39,7 @@ def import_export(web, row, names, *, powered_off=(), clusters=None, choices=Non
         file_name="export.xlsx",
         origin=ImportOrigin.WORKLOAD,
     )
-    url = reverse("plan-requirements-import-review", args=[row.code, upload.code])
+    url = reverse("plan-workload-import-review", args=[row.code, upload.code])
     return web.post(url, form_data(web.get(url), "apply") | (choices or {}), follow=True)
 
 

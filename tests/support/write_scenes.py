@@ -183,7 +183,7 @@ class Scene:
     @cached_property
     def dates_form(self):
         with undone():
-            page = self.colleague.browser.get(self.page("plan-documents-order").path)
+            page = self.colleague.browser.get(self.page("plan-order").path)
         return form_data(page, "new-dates")
 
     @cached_property

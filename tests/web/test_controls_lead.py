@@ -92,7 +92,7 @@ def test_part_on_the_overview_fails_it_and_leads_on_to_its_step(team, alice, web
 def test_marking_as_ordered_asks_once_if_something_is_open(team, alice, web, answers, open_points):
     row = create_plan(team=team, plan=quick_start(answers), by=alice)
 
-    page = open_page(web, "plan-documents-order", row)
+    page = open_page(web, "plan-order", row)
 
     assert page.texts("//main//*[contains(@class, 'btn-primary')]") == ["Download Excel file"]
     assert page.texts("//*[@id='confirm-order']//li") == open_points
@@ -108,7 +108,7 @@ def test_name_of_a_script_downloads_the_file_of_the_kit(team, alice, web, plan):
     scripted = [step for group in step_progress(plan, []) for step in group.tasks if step.script]
 
     for step in (scripted[0], scripted[-1]):
-        page = open_page(web, "plan-documents-progress", row, at=step.number)
+        page = open_page(web, "plan-steps", row, at=step.number)
         (link,) = page.tree.xpath("//*[@class='step-script']/a")
 
         assert web.get(link.get("href")).content == in_kit[link.text]

@@ -72,9 +72,9 @@ def test_switcher_leads_to_the_same_page_of_each_option(web, options, route, arg
 
 
 def test_switcher_leads_to_the_same_subpage_of_a_rejected_option(web, decided):
-    page = web.get(url("plan-documents-order", decided["B"])).text
+    page = web.get(url("plan-order", decided["B"])).text
 
-    assert list(switcher(page)) == [url("plan-documents-order", decided[key]) for key in "AB"]
+    assert list(switcher(page)) == [url("plan-order", decided[key]) for key in "AB"]
 
 
 def test_switcher_leaves_a_record_of_one_option_behind(web, options):

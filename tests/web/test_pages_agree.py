@@ -28,7 +28,7 @@ pytestmark = pytest.mark.django_db
 
 COUNTING_PAGES = (
     *("plan", "plan-wizard-result", "plan-findings", "plan-questions", "plan-proposal"),
-    *("plan-proposal-send", "plan-documents-order"),
+    *("plan-proposal-send", "plan-order"),
 )
 REAL_NAMES = {"domain": "corp.fabrikam.com, DNS 10.4.0.11", "lan": "10.4.1.0/24, gateway 10.4.1.1"}
 
@@ -128,7 +128,7 @@ def test_storage_bar_is_short_once_it_passes_the_mark(team, alice, web):
 def test_page_of_the_tests_has_the_restarts_that_the_proposal_promises(team, alice, web):
     row = create_plan(team=team, plan=quick_start({}), by=alice)
 
-    for route in ("plan-documents-tests", "plan-documents-print"):
+    for route in ("plan-acceptance-tests", "plan-documents-print"):
         assert rolling_restart(row.document) in main_text(open_page(web, route, row))
 
 

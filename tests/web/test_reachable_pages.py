@@ -71,7 +71,7 @@ MIGRATION_PATHS = {
     *WORK_PATHS,
     *("requirements/existing/", "wizard/migration/", "tasks/migration/", "move/"),
 }
-NEW_CLUSTER_SUBPAGES = {"plan-item", "plan-requirements-import", "plan-requirements-existing"}
+NEW_CLUSTER_SUBPAGES = {"plan-item", "plan-workload-import", "plan-workload-existing"}
 JOB_PATHS = {
     "new cluster": WORK_PATHS,
     "running cluster": set(),

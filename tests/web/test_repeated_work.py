@@ -93,8 +93,8 @@ def run_idle_tasks():
         ("plan", 0),
         ("plan-findings", 0),
         ("plan-handover", 0),
-        ("plan-documents-progress", 0),
-        ("plan-documents-order", 1),
+        ("plan-steps", 0),
+        ("plan-order", 1),
         ("plan-proposal-send", 1),
     ],
 )

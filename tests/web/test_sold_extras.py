@@ -83,7 +83,7 @@ def test_sold_backup_is_listed_once(offered, sold):
     order = offered(with_backup(request_for()), *sold).accept()
 
     assert [line.quantity for line in listed(order, "backup")] == [1, 9]
-    assert "1 backup server" in order.get("plan-documents-order").context["heading"]
+    assert "1 backup server" in order.get("plan-order").context["heading"]
     assert stands(order)
 
 
@@ -118,7 +118,7 @@ def test_new_estimate_is_reported_and_keeps_the_accepted_server(offered, alice):
     assert not stands(order)
     lines = [(line.item, line.quantity) for line in listed(order, "backup")]
     assert lines == [(server, 1), ("Backup software", 9)]
-    (remark,) = order.get("plan-documents-order").context["differences"]
+    (remark,) = order.get("plan-order").context["differences"]
     assert server in remark
 
 
@@ -132,7 +132,7 @@ def test_change_that_only_adds_a_backup_has_something_to_order(team, alice):
 def test_recovery_host_is_ordered_only_if_it_was_priced(offered, alice, sold):
     order = offered(with_second_site(request_for("new_cluster")), *sold).accept()
 
-    heading = order.get("plan-documents-order").context["heading"]
+    heading = order.get("plan-order").context["heading"]
     assert len(to_order(order, "recovery_host")) == heading.count("recovery host") == len(sold)
     remarks = [line.remark for line in listed(order, "recovery host")]
     assert remarks == ["" if sold else NOT_ORDERED, NOT_ORDERED]  # The second is for its licenses.
@@ -188,7 +188,7 @@ def test_backup_without_a_price_is_marked_and_not_in_the_heading(offered):
     order = offered(with_backup(request_for())).accept()
 
     assert [line.remark for line in listed(order, "backup")] == [NOT_SOLD] * 2
-    assert "backup" not in order.get("plan-documents-order").context["heading"]
+    assert "backup" not in order.get("plan-order").context["heading"]
 
 
 def test_order_from_an_earlier_version_hands_no_work_to_the_client(offered):
@@ -211,7 +211,7 @@ def test_host_that_was_sized_for_a_larger_option_gets_no_remark(team, alice):
     order = Order(first, alice)
     order.revise(prices=prices_with({"A": small, "B": large}, "recovery_host"))
 
-    assert not list(order.accept().get("plan-documents-order").context["differences"])
+    assert not list(order.accept().get("plan-order").context["differences"])
 
 
 @pytest.mark.parametrize(("before", "after"), [("existing", "new"), ("new", "existing")])

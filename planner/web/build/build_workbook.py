@@ -139,7 +139,7 @@ def _save_previewed_values(request: PageRequest, opened: OpenedPlan) -> HttpResp
         summary=f"Build workbook imported from {name}",
     )
     if row is None:
-        return redirect("plan-documents-import", opened.row.code)
+        return redirect("plan-build-workbook-import", opened.row.code)
     plural = "" if len(values) == 1 else "s"
     message_done(request, row, f"{len(values)} value{plural} imported from {name}.")
     return redirect("plan-documents", row.code)

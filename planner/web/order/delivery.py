@@ -37,7 +37,7 @@ def save(request: PageRequest, code: UUID) -> HttpResponse:
     stored = current_offer(opened.row.proposal_plan)
     if stored is None or not is_accepted(opened.row):
         messages.warning(request, NO_ORDER)
-        return redirect("plan-documents-order", code)
+        return redirect("plan-order", code)
     form = DeliveryForm(request.POST)
     check_delivery(form, opened.row, read_offer(stored).delivery_on)
     if form.is_valid():
@@ -53,5 +53,5 @@ def save(request: PageRequest, code: UUID) -> HttpResponse:
             form.add_error("delivery_on", str(error))
         else:
             messages.success(request, f"Delivery date {'saved' if day else 'removed'}.")
-            return redirect("plan-documents-order", code)
+            return redirect("plan-order", code)
     return render_page(request, opened, delivery_form=form)

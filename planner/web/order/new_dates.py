@@ -29,7 +29,7 @@ def publish_dates(request: PageRequest, code: UUID) -> HttpResponse:
     opened = open_plan(request, code, Action.RELEASE, for_team=True)
     if form := _publish_shown_dates(request, opened):
         return render_page(request, opened, dates_form=form)
-    return redirect("plan-documents-order", code)
+    return redirect("plan-order", code)
 
 
 def _publish_shown_dates(request: PageRequest, opened: OpenedPlan) -> NewDatesForm | None:
@@ -67,5 +67,5 @@ def download_dates(request: PageRequest, code: UUID) -> HttpResponse:
     sent = version.sent_dates.first() if version else None
     if not (version and version.offer and sent):
         messages.info(request, "No new dates have been published for this order.")
-        return redirect("plan-documents-order", code)
+        return redirect("plan-order", code)
     return start_download(request, opened.row, request_new_dates(version.offer, sent, request.user))

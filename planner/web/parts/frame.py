@@ -42,7 +42,7 @@ from planner.web.parts.wizard_steps.step_marks import step_bar
 # URL arguments that name a page that every plan has, as opposed to a record of one plan.
 PAGE_ARGUMENTS = {"code", "page", "slug", "tab"}
 # The routes that a read-only option does not have.
-EDIT_ONLY = ("plan-requirements-import", "plan-servers-library")
+EDIT_ONLY = ("plan-workload-import", "plan-servers-library")
 MAX_UNFOLDED_LETTERS = 24  # in the titles of the details that fit on a phone
 
 

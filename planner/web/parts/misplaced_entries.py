@@ -26,8 +26,8 @@ def misplaced_entries(opened: OpenedPlan) -> Iterator[MisplacedEntry]:
     for entry in misplaced(opened.plan, steps):
         title = entry.title or entry.name
         if isinstance(entry, StepNote):
-            title, text, route = f"Note on “{title}”", entry.note, "plan-documents-note"
+            title, text, route = f"Note on “{title}”", entry.note, "plan-steps-note"
         else:
-            text, route = entry.text, "plan-documents-step"
+            text, route = entry.text, "plan-steps-own"
         url = reverse(route, args=[opened.row.code], query={"name": entry.name})
         yield MisplacedEntry(title, text or "", url)

@@ -53,7 +53,7 @@ from planner.web.project.project_owner import turn_for
 from planner.web.project.status import detailed_marks
 from planner.web.project.wizard_links import with_wizard
 
-STAGE_PAGES = {"order": "plan-documents-order", "handover": "plan-handover"}  # to return to
+STAGE_PAGES = {"order": "plan-order", "handover": "plan-handover"}  # to return to
 
 
 @plan_page
@@ -127,7 +127,7 @@ def _step_for_reader(opened: OpenedPlan, status: ProjectStatus) -> NextStep:
         url = reverse("plan-documents", args=[row.code])
         return NextStep("The cluster is in operation", "", "Open the documents", url)
     if opened.job.is_being_built:
-        url = reverse("plan-documents-progress", args=[row.code])
+        url = reverse("plan-steps", args=[row.code])
         return NextStep("Follow the steps", "", "Open the steps", url, builds_cluster=True)
     if opened.may_fix and (guest_step := design_step(row, status)):
         return guest_step

@@ -109,7 +109,7 @@ def test_unsupported_upgrade_gets_its_reason_instead_of_steps(old, new, on_nodes
 def test_progress_page_explains_why_an_unsupported_upgrade_has_no_steps(sign_in, team, alice):
     row = create_plan(team=team, plan=upgraded(ISCSI, "2016", "2025"), by=alice)
 
-    page = sign_in(alice).get(reverse("plan-documents-progress", args=[row.code])).text
+    page = sign_in(alice).get(reverse("plan-steps", args=[row.code])).text
 
     assert "from Windows Server 2016 to Windows Server 2025 is not supported" in page
     assert "documents an existing cluster" not in page

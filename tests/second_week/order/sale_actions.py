@@ -76,7 +76,7 @@ def finish_tasks_late(year):
     count = year.choose([waves[0].number - 1, waves[0].number])
     year.wait_until(tasks[-1].ends_on + timedelta(year.choose([4, 11])))
 
-    response = year.person.browser.get(year.url("plan-documents-progress", row=row))
+    response = year.person.browser.get(year.url("plan-steps", row=row))
     read_parts = parts_of_change if year.is_change else parts_of_migration
     parts = read_parts(listed_groups(response), tasks)
     board = Board(html.fromstring(response.text), parts, {}, year.is_change)
@@ -94,7 +94,7 @@ def miss_an_outage(year):
 
 def finish_all_steps(year):
     for row in year.clusters:
-        page = year.open("plan-documents-progress", row=row)
+        page = year.open("plan-steps", row=row)
         year.save(page.get_element_by_id("ticks"), {"done": page.xpath(OPEN_BOXES)})
 
 

@@ -53,7 +53,7 @@ def enter_pilot_date(row, day):
 
 def correct(row, task, day):
     person = Person(row.changed_by)
-    page = person.open(reverse("plan-documents-progress", args=[row.code]))
+    page = person.open(reverse("plan-steps", args=[row.code]))
     return person.submit(page.get_element_by_id("completion-date"), {"task": task, "done_on": day})
 
 

@@ -146,7 +146,7 @@ def test_change_needs_no_storage_tests_that_its_steps_leave_out(web, team, alice
 def open_test(web, row, *, on_each_node=False):
     tests = (task for task in all_tasks(reloaded(row).document) if not task.step)
     test = next(task for task in tests if bool(task.nodes) == on_each_node)
-    return open_page(web, "plan-documents-tests", row, at=test.number)
+    return open_page(web, "plan-acceptance-tests", row, at=test.number)
 
 
 def printed_log(row):
@@ -191,7 +191,7 @@ def test_client_can_accept_a_failed_test_only_by_name(web, built, alice):
     assert state_of(web, built, "Acceptance tests") == "done"
     assert "Jane Doe, CIO" in printed_log(built)
     assert "1 accepted by the client" in main_text(open_page(web, "plan-handover", built))
-    assert "have passed" not in main_text(open_page(web, "plan-documents-tests", built))
+    assert "have passed" not in main_text(open_page(web, "plan-acceptance-tests", built))
 
 
 def test_failure_needs_a_note(web, built):
@@ -365,10 +365,10 @@ def test_test_of_the_first_round_is_due_again_for_a_host_that_joins(web, team, a
     row = job_at("ordered", team, alice, plan)
     number = next(test.number for test in repeated_tests(plan) if bool(test.trials) == has_trials)
 
-    submit(open_page(web, "plan-documents-tests", row, at=number), "Passed on HV01, next test")
+    submit(open_page(web, "plan-acceptance-tests", row, at=number), "Passed on HV01, next test")
     assert results_by_number(row)[number].is_pending
 
-    submit(open_page(web, "plan-documents-tests", row, at=number), "Passed on HV02, next test")
+    submit(open_page(web, "plan-acceptance-tests", row, at=number), "Passed on HV02, next test")
     assert results_by_number(row)[number].is_done
 
 
@@ -391,7 +391,7 @@ def test_tests_page_finishes_a_round_before_it_starts_the_next(web, team, alice)
     plan = one_kept_host()
     row = job_at("ordered", team, alice, plan)
     first_round, _ = acceptance_rounds(plan).values()
-    page, shown = open_page(web, "plan-documents-tests", row), []
+    page, shown = open_page(web, "plan-acceptance-tests", row), []
 
     for _ in first_round.tests:
         shown.append(page.response.context["selected"].task.number)
@@ -415,7 +415,7 @@ def test_result_on_one_node_stays_there_if_the_hosts_are_no_longer_kept():
 
 def test_failure_stays_with_its_test_when_the_switches_are_sorted(web, built, alice):
     test = next(test for test in results_by_number(built).values() if test.key == "power-off:lan-a")
-    page = open_page(web, "plan-documents-tests", built, at=test.number)
+    page = open_page(web, "plan-acceptance-tests", built, at=test.number)
     submit(page, "Record the failure", note=NOTE)
 
     save(built, alice, lambda plan: replace(plan, switches=plan.switches[::-1]))

@@ -21,7 +21,7 @@ from tests.support.projects import reloaded, save, with_node
 from tests.support.stages import publish_plan, submit
 from tests.web.wizard.pages import browser_of, text_of
 
-STEPS, TESTS = "plan-documents-progress", "plan-documents-tests"
+STEPS, TESTS = "plan-steps", "plan-acceptance-tests"
 CODE = "//*[@class='step-code' or @class='step-verify' or @class='test-code']"
 JOBS = [
     lambda: quick_start({"nodes": 2}),

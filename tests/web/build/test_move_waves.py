@@ -36,7 +36,7 @@ def migration(scenario="vmware_migration", window=SATURDAYS, **answers):
 def open_page(sign_in, team, alice):
     def open_page(plan):
         row = create_plan(team=team, plan=plan, by=alice)
-        return visit(sign_in(alice), reverse("plan-move", args=[row.code]))
+        return visit(sign_in(alice), reverse("plan-waves", args=[row.code]))
 
     return open_page
 

@@ -52,13 +52,13 @@ def accept(client, row, alice):
 
 
 def added_items(web, row):
-    file = web.get(reverse("plan-documents-order-workbook", args=[row.code]))
+    file = web.get(reverse("plan-order-workbook", args=[row.code]))
     lines = openpyxl.load_workbook(io.BytesIO(file.content))["Order list"].values
     return [line[1:3] for line in lines if line[0] == "Also in the proposal"]
 
 
 def test_order_list_has_the_support_that_the_prices_include(web, row, alice, accept):
-    url = reverse("plan-documents-order", args=[row.code])
+    url = reverse("plan-order", args=[row.code])
     assert EXCLUDED_SUPPORT in web.get(url).text
     release_offer({"A": row}, PLANS, alice, hardware_support_years=5)
 
@@ -75,7 +75,7 @@ def test_order_list_has_selected_hardware_and_licenses(web, row, accept):
     accept(1, 3, 4)
 
     assert added_items(web, row) == [("UPS", 3), ("Backup agent", 2)]
-    page = web.get(reverse("plan-documents-order", args=[row.code]))
+    page = web.get(reverse("plan-order", args=[row.code]))
     assert not page.context["differences"]
     assert not page.context["unconfirmed"]
 
@@ -102,7 +102,7 @@ def test_acceptance_stored_only_as_text_is_ordered_after_upgrade(
 def test_acceptance_recorded_by_team_asks_to_check_optional_items(web, row, alice):
     enter_stage(row=row, stage="accepted", by=alice)
 
-    page = web.get(reverse("plan-documents-order", args=[row.code]))
+    page = web.get(reverse("plan-order", args=[row.code]))
 
     assert "2 \u00d7 Backup agent" in page.text
     assert added_items(web, row) == []

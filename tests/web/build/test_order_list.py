@@ -29,8 +29,8 @@ def test_order_list_and_its_spreadsheet_hold_the_bill_of_materials(team, alice, 
     row, web = create_plan(team=team, plan=plan, by=alice), sign_in(alice)
     lines = bill_of_materials(plan)
 
-    page = web.get(reverse("plan-documents-order", args=[row.code])).text
-    file = web.get(reverse("plan-documents-order-workbook", args=[row.code]))
+    page = web.get(reverse("plan-order", args=[row.code])).text
+    file = web.get(reverse("plan-order-workbook", args=[row.code]))
 
     headers, *rows = openpyxl.load_workbook(io.BytesIO(file.content))["Order list"].values
     assert headers[:4] == ("Group", "Item", "Quantity", "Specification")
@@ -44,7 +44,7 @@ def test_order_list_and_its_spreadsheet_hold_the_bill_of_materials(team, alice, 
 def test_order_list_of_plan_without_nodes_offers_no_download(team, alice, sign_in):
     row = create_plan(team=team, plan=a_plan(), by=alice)
 
-    page = sign_in(alice).get(reverse("plan-documents-order", args=[row.code])).text
+    page = sign_in(alice).get(reverse("plan-order", args=[row.code])).text
 
     assert "The plan has no nodes yet." in page
     assert "order.xlsx" not in page
@@ -66,7 +66,7 @@ def sold(team, by, *added, owned_switches=None):
 
 
 def order_list(web, row):
-    return web.get(reverse("plan-documents-order", args=[row.code]))
+    return web.get(reverse("plan-order", args=[row.code]))
 
 
 def test_order_list_orders_what_the_client_accepted(web, sign_in, team, alice, mallory):
@@ -81,7 +81,7 @@ def test_order_list_orders_what_the_client_accepted(web, sign_in, team, alice, m
     Guest.objects.create(plan=row, user=mallory, role="editor")
 
     page = order_list(web, row)
-    file = web.get(reverse("plan-documents-order-workbook", args=[row.code]))
+    file = web.get(reverse("plan-order-workbook", args=[row.code]))
 
     groups = dict(page.context["groups"])
     (switch,) = groups["Switches"]
@@ -117,7 +117,7 @@ def test_order_list_warns_of_design_changes_since_acceptance_but_not_of_models(w
 def test_order_list_warns_that_resolving_a_risk_may_change_it(web, team, alice, switches, warns):
     row = create_plan(team=team, plan=quick_start({"switches": switches}), by=alice)
 
-    page = open_page(web, "plan-documents-order", row)
+    page = open_page(web, "plan-order", row)
 
     links = page.tree.xpath("//main//a[contains(., 'may change this list')]/@href")
     assert links == ([reverse("plan-findings", args=[row.code])] if warns else [])
@@ -127,9 +127,7 @@ def test_order_list_of_a_change_deducts_what_the_client_has(team, alice, web):
     change = recommend(running_cluster()).plan
     rows = [create_plan(team=team, plan=plan, by=alice) for plan in (change.baseline, change)]
 
-    today, planned = (
-        web.get(reverse("plan-documents-order", args=[row.code])).text for row in rows
-    )
+    today, planned = (web.get(reverse("plan-order", args=[row.code])).text for row in rows)
 
     assert "There is nothing to order" in today
     assert "Memory upgrade" in planned

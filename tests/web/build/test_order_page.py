@@ -14,7 +14,7 @@ from tests.support.projects import current_status, save, with_node
 from tests.support.stages import mark_as_ordered, marks, submit
 
 pytestmark = pytest.mark.usefixtures("stub_proposal_pdf")
-ORDER = "plan-documents-order"
+ORDER = "plan-order"
 
 
 def late_day(page):

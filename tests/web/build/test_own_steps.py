@@ -33,11 +33,12 @@ def web(sign_in, alice):
 
 def post(web, row, page, **values):
     values = {"version": row.version, "step": "install-drivers", **values}
-    return web.post(reverse(f"plan-documents-{page}", args=[row.code]), values)
+    route = {"note": "plan-steps-note", "step": "plan-steps-own"}[page]
+    return web.post(reverse(route, args=[row.code]), values)
 
 
 def progress(web, row):
-    return web.get(reverse("plan-documents-progress", args=[row.code]))
+    return web.get(reverse("plan-steps", args=[row.code]))
 
 
 def test_note_is_saved_and_shown_as_text(web, store):

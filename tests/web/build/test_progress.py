@@ -47,12 +47,12 @@ def a_record(*lines, name=f"record-{NODE}.csv"):
 
 
 def upload(web, row, *files):
-    address = reverse("plan-documents-progress", args=[row.code])
+    address = reverse("plan-steps", args=[row.code])
     return web.post(address, {"file": files}, follow=True)
 
 
 def open_step(web, row, number=""):
-    return open_page(web, "plan-documents-progress", row, at=number)
+    return open_page(web, "plan-steps", row, at=number)
 
 
 def results_of(page):
@@ -194,7 +194,7 @@ def test_build_log_of_older_revision_is_imported_with_notice(sign_in, alice, row
 
 def test_manual_steps_can_be_marked_complete_and_unmarked(sign_in, alice, row):
     web, step = sign_in(alice), a_step(script=False)
-    address = reverse("plan-documents-tick", args=[row.code])
+    address = reverse("plan-steps-tick", args=[row.code])
 
     web.post(address, {"version": 1, "done": ["99.9:unknown *", "x"]})
     page = submit(open_step(web, row, step.number), OTHER)
@@ -215,7 +215,7 @@ def test_manual_steps_can_be_marked_complete_and_unmarked(sign_in, alice, row):
 
 
 def test_acceptance_test_can_be_marked_complete(web, row):
-    page = submit(open_page(web, "plan-documents-tests", row), "Passed")
+    page = submit(open_page(web, "plan-acceptance-tests", row), "Passed")
 
     assert page.texts("//h1")[0].startswith("1 of ")
     assert selected_number(page) == "A2"
@@ -247,14 +247,14 @@ def test_progress_stored_by_version_1_8_still_counts(web, alice, row):
     assert open_nodes(page) == ["HV01"]
     assert page.texts("//*[@id='step-2-5']//small") == ["Failed"]
     assert "record-HV01.csv: 3 lines" in page.text
-    assert ProgressPage(open_page(web, "plan-documents-tests", row).response).done == ["A1"]
+    assert ProgressPage(open_page(web, "plan-acceptance-tests", row).response).done == ["A1"]
     assert summaries(web, row)["build"] == f"2 of {len(STEPS)} steps done"
 
 
 def test_page_opened_in_version_1_8_still_saves_its_steps_and_tests(web, row):
     done = ["1.2:check-certifications *", "1.6:rack-servers HV01", "A1:dns HV02"]
 
-    web.post(reverse("plan-documents-tick", args=[row.code]), {"version": 1, "done": done})
+    web.post(reverse("plan-steps-tick", args=[row.code]), {"version": 1, "done": done})
 
     records = row.step_records.values_list("step", "node")
     assert set(records) == {("1.2", ""), ("1.6", "HV01"), ("A1", "HV02")}
@@ -266,7 +266,7 @@ def test_removing_build_log_deletes_its_step_records(sign_in, alice, row):
     page = upload(web, row, a_record(a_line(row, step)))
     assert f"record-{NODE}.csv: 1 line," in page.text
 
-    web.post(reverse("plan-documents-tick", args=[row.code]), {"remove_file": f"record-{NODE}.csv"})
+    web.post(reverse("plan-steps-tick", args=[row.code]), {"remove_file": f"record-{NODE}.csv"})
 
     assert not row.step_records.exists()
 

@@ -141,7 +141,7 @@ def test_sources_are_not_deleted_before_every_wave_is_recorded(web, row, team, a
 
     assert step.number not in refused.done
     assert "not been recorded" in refused.messages(messages.WARNING)
-    assert open_page(web, "plan-documents-progress", row, at=step.number).texts("//*[@id='held']")
+    assert open_page(web, "plan-steps", row, at=step.number).texts("//*[@id='held']")
 
     record_wave(web, row, last)
     assert step.number in open_progress(web, row).tick(step.number).done
@@ -180,9 +180,7 @@ def test_wave_that_differs_from_its_record_must_be_confirmed(
     as_recorded_by_version_1_9(row)
 
     assert migrated(row) == set()
-    page = open_page(
-        web, "plan-documents-progress", row, at=last_task_step(web, row, "migrate:").number
-    )
+    page = open_page(web, "plan-steps", row, at=last_task_step(web, row, "migrate:").number)
     assert added in page.texts("//*[@id='other-vms']")[0]
 
     if not has_moved:
@@ -190,9 +188,7 @@ def test_wave_that_differs_from_its_record_must_be_confirmed(
     else:
         submit(page, "Done")
     assert migrated(row) == ({*pilot, added} if has_moved else pilot)
-    assert "recorded with other VMs" not in main_text(
-        open_page(web, "plan-documents-progress", row)
-    )
+    assert "recorded with other VMs" not in main_text(open_page(web, "plan-steps", row))
 
 
 def with_fixed(plan, fixed):
@@ -200,7 +196,7 @@ def with_fixed(plan, fixed):
 
 
 def test_workbook_shows_which_vms_are_done(web, row):
-    response = web.get(reverse("plan-move-workbook", args=[row.code]))
+    response = web.get(reverse("plan-waves-workbook", args=[row.code]))
 
     header, *lines = load_workbook(BytesIO(response.content))["VMs"].values
     done = {line[header.index("VM")] for line in lines if line[header.index("Done")]}

@@ -37,7 +37,7 @@ def web(sign_in, alice):
 
 def filled_in(web, row, header, value):
     """Download the workbook and return it with ``value`` set in a column of the first node."""
-    answer = web.get(reverse("plan-registers", args=[row.code]))
+    answer = web.get(reverse("plan-build-workbook", args=[row.code]))
     book = openpyxl.load_workbook(io.BytesIO(answer.content))
     sheet = book["Nodes"]
     sheet.cell(2, [each.value for each in sheet[1]].index(header) + 1).value = value
@@ -47,7 +47,7 @@ def filled_in(web, row, header, value):
 
 
 def upload(web, row, data, name="registers.xlsx"):
-    address = reverse("plan-documents-import", args=[row.code])
+    address = reverse("plan-build-workbook-import", args=[row.code])
     return web.post(address, {"file": SimpleUploadedFile(name, data)})
 
 
@@ -56,7 +56,7 @@ def test_imported_serial_number_is_previewed_before_saving(row, web):
 
     assert "7XK2" in shown.text
     assert snapshot(row).nodes[0].serial is None
-    address = reverse("plan-documents-import", args=[row.code])
+    address = reverse("plan-build-workbook-import", args=[row.code])
     web.post(address, {"version": row.version, "held": shown.context["held"]})
 
     row.refresh_from_db()
@@ -83,7 +83,7 @@ def test_non_workbook_upload_is_rejected_with_hint(row, web):
 
 
 def test_import_with_forged_preview_data_gets_400(row, web):
-    address = reverse("plan-documents-import", args=[row.code])
+    address = reverse("plan-build-workbook-import", args=[row.code])
 
     assert web.post(address, {"version": row.version, "held": "forged"}).status_code == 400
 
@@ -140,7 +140,7 @@ def test_importing_other_clients_workbook_shows_warning_and_requires_confirmatio
     assert "It refers to revision 1 of “Globex cluster” for Globex." in shown.text
     assert "Import changes anyway" in shown.text
     assert snapshot(row).nodes[0].serial is None
-    address = reverse("plan-documents-import", args=[row.code])
+    address = reverse("plan-build-workbook-import", args=[row.code])
     web.post(address, {"version": row.version, "held": shown.context["held"]})
     assert snapshot(row).nodes[0].serial == "7XK2"
 

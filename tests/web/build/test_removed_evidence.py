@@ -29,7 +29,7 @@ def test_removing_same_build_log_twice_creates_one_activity_event(web, alice, ro
 
     for _ in range(2):
         sent = {"remove_file": f"record-{NODE}.csv"}
-        web.post(reverse("plan-documents-tick", args=[row.code]), sent)
+        web.post(reverse("plan-steps-tick", args=[row.code]), sent)
 
     event = removals(row).get()
     assert (event.by, event.words) == (alice, f"removed the build log “record-{NODE}.csv” (1 line)")

@@ -157,7 +157,7 @@ def test_more_link_of_a_nic_leads_to_its_own_card(web, store):
 def test_empty_requirements_list_gives_an_example_instead_of_a_drawing(web, store, tab):
     row = store(replace(example("iscsi-2node-2025"), recovery=(), requirements=()))
 
-    page = web.get(reverse("plan-requirements-tab", args=[row.code, tab])).text
+    page = web.get(reverse("plan-workload-tab", args=[row.code, tab])).text
 
     assert "Example: " in page.partition("data-none>")[2].partition("</p>")[0]
     assert 'class="drawing' not in page

@@ -89,7 +89,7 @@ def test_help_link_follows_from_the_place_of_a_page(path, title):
     ("route", "title"),
     [
         ("plan-from-cluster", "Documenting an existing cluster"),
-        ("plan-requirements-import", "Importing VMs"),
+        ("plan-workload-import", "Importing VMs"),
         ("plan-proposal-send", "Sending a proposal"),
         ("plan-proposal-quote", "Importing a quote"),
         ("plan-change", "Changing a cluster that you built"),

@@ -63,7 +63,7 @@ def type_into(web, address, old, new):
 
 
 def vm_page(row):
-    return reverse("plan-requirements-tab", args=[row.code, "vms"])
+    return reverse("plan-workload-tab", args=[row.code, "vms"])
 
 
 def counts(project):
@@ -124,7 +124,7 @@ def test_import_in_the_background_names_the_other_option(web, alice, project):
     job = request_reading(row=row, by=alice, files=files, name="vms.xlsx")
     run_batch()
 
-    page = web.get(reverse("plan-requirements-reading", args=[row.code, job.code]), follow=True)
+    page = web.get(reverse("plan-workload-reading", args=[row.code, job.code]), follow=True)
     page = web.post(page.request["PATH_INFO"], {"version": fresh(row).version}, follow=True)
 
     assert counts(project) == [1, 1]

@@ -151,7 +151,7 @@ def test_closed_project_shows_no_warnings_about_dates(web, team, alice):
     save_offer(stored=stored, offer=offer, version=stored.version, by=alice)
     routes = (
         "plan-wizard-migration",
-        "plan-move",
+        "plan-waves",
         "plan-proposal-edit-dates",
         "plan-proposal-send",
     )

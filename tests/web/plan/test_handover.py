@@ -172,7 +172,7 @@ def test_closed_project_asks_for_nothing(web, team, alice):
     row = job_at("accepted", team, alice)
     set_closed(row=row, is_closed=True, by=alice)
 
-    for route in ("plan-documents-order", "plan-handover"):
+    for route in ("plan-order", "plan-handover"):
         page = open_page(web, route, row)
         assert page.texts("//h1") == ["This project is closed"]
         assert not page.tree.xpath("//main//button")

@@ -120,7 +120,7 @@ def test_fix_in_the_wizard_applies_at_once_until_the_acceptance(web, team, alice
 def test_pages_of_a_cluster_in_operation_ask_for_no_earlier_stage(web, team, alice):
     built = job_at("operation", team, alice)
 
-    pages = [open_page(web, route, built) for route in (*PAGES, "plan-documents-order")]
+    pages = [open_page(web, route, built) for route in (*PAGES, "plan-order")]
     pages.append(open_link(client_link(built, alice, shows="all")))
 
     for page in pages:

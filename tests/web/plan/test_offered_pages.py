@@ -31,9 +31,9 @@ def test_running_cluster_has_no_build_progress_or_waves(web, team, alice, scenar
 
     page = web.get(reverse("plan-documents", args=[row.code])).text
 
-    progress = reverse("plan-documents-progress", args=[row.code])
+    progress = reverse("plan-steps", args=[row.code])
     assert (progress in page) == (scenario == "new_cluster")
-    assert reverse("plan-move", args=[row.code]) not in page
+    assert reverse("plan-waves", args=[row.code]) not in page
 
 
 def test_existing_hosts_are_those_of_the_imported_clusters(web, team, alice):
@@ -46,7 +46,7 @@ def test_existing_hosts_are_those_of_the_imported_clusters(web, team, alice):
         row, lambda old: replace(old, count=replace(old.count, other_clusters=("Branch",)))
     )
 
-    page = web.get(reverse("plan-requirements-existing", args=[row.code]))
+    page = web.get(reverse("plan-workload-existing", args=[row.code]))
 
     assert page.context["all_hosts"].hosts == 2
     assert "Branch" not in [cluster.name for cluster in page.context["clusters"]]

@@ -237,7 +237,7 @@ def test_overview_links_to_every_place_and_action(hub):
 
     code = answer.context["row"].code
     design = reverse("plan-wizard", args=[code, "project"])
-    areas = ("findings", "proposal", "documents-order", "documents", "handover")
+    areas = ("findings", "proposal", "order", "documents", "handover")
     more = ("history", "access", "comments", "duplicate", "delete", "json", "wizard-all")
     for url in (design, *(reverse(f"plan-{name}", args=[code]) for name in areas + more)):
         assert f'href="{url}"' in answer.text, url

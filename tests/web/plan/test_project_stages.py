@@ -185,7 +185,7 @@ def test_plan_without_proposal_advances_from_draft_to_handover(web, complete, al
     mark(web, complete, stage="accepted")
     assert state(web, complete) == ("Action required", "Accepted", "Order the hardware")
     order = web.get(reverse("plan", args=[complete.code])).context["next"]
-    assert order.url == reverse("plan-documents-order", args=[complete.code])
+    assert order.url == reverse("plan-order", args=[complete.code])
     mark(web, complete, stage="ordered")
     build = ("Action required", "Ordered", "Build the cluster")
     assert state(web, complete) == build

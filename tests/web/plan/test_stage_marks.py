@@ -179,7 +179,7 @@ def test_half_built_cluster_in_operation_has_no_tick_for_its_build(web, alice, s
 def test_option_that_was_not_built_has_no_marks_of_the_work(web, alice, sound):
     other = add_option(row=sound, by=alice)
     complete_steps(other, alice)
-    mark_as_ordered(open_page(web, "plan-documents-order", other))
+    mark_as_ordered(open_page(web, "plan-order", other))
 
     shown = header_marks(open_page(web, "plan", sound))
 
@@ -203,7 +203,7 @@ def test_guest_learns_nothing_about_the_sale(team, alice):
     for stage in STAGES[:4]:
         row = job_at(stage, team, alice)
         guest = editing_guest(row)
-        pages = ("plan", "plan-documents-order", "plan-handover", "plan-documents-progress")
+        pages = ("plan", "plan-order", "plan-handover", "plan-steps")
         texts = [main_text(open_page(guest, route, row)) for route in pages[:3]]
         seen.append((marks(guest, row), text_of(list_row(guest, row)), texts))
 
@@ -302,7 +302,7 @@ def test_order_waits_on_the_supplier_until_the_delivery_date(web, team, alice):
 
 
 def mark_ordered(web, row):
-    return mark_as_ordered(open_page(web, "plan-documents-order", row))
+    return mark_as_ordered(open_page(web, "plan-order", row))
 
 
 def test_order_is_no_acceptance_and_guest_learns_only_that_an_option_was_chosen(web, alice, sound):

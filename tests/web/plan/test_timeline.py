@@ -27,7 +27,7 @@ def invite(row, by):
 @pytest.fixture
 def row(web, team, alice):
     row = job_at("ordered", team, alice)
-    page = open_page(web, "plan-documents-order", row)
+    page = open_page(web, "plan-order", row)
     late = page.response.context["delivery"].end + 3 * WEEK
     submit(submit(page, "Save date", delivery_on=late.isoformat()), "Publish the new dates")
     invite(row, alice)
@@ -86,7 +86,7 @@ def test_edit_of_the_proposal_names_its_price_changes(web, team, alice):
 def test_entries_name_the_option_and_record_an_undo(web, team, alice):
     edits = (with_node("HD-HV1", memory_gib=size) for size in (768, 1024))
     today, _, second = a_running_project(team, alice, *edits)
-    mark_as_ordered(open_page(web, "plan-documents-order", second))
+    mark_as_ordered(open_page(web, "plan-order", second))
     go_live(web, second)
     undo_save(row=reloaded(today), by=alice, number=reloaded(today).version)
 

@@ -112,7 +112,7 @@ def test_guest_sees_neither_the_budget_nor_the_offers_own_lines(job):
     job.save_prices(TYPED)
     guest = editing_guest(job.row)
 
-    for route in ("plan", "plan-documents-print", "plan-documents-order", "plan-proposal-send"):
+    for route in ("plan", "plan-documents-print", "plan-order", "plan-proposal-send"):
         text = guest.get(job.url(route), follow=True).text
         assert (route, has_budget(text), line.name in text) == (route, False, False)
     assert line.name in job.get("plan-documents-print").text

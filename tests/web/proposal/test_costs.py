@@ -164,7 +164,7 @@ def test_proposal_page_asks_for_vmware_core_count_when_rvtools_export_lacks_it(w
 
     assert (
         "The inventory file does not include the core count for every host"
-        in web.get(address(row, "requirements-existing")).text
+        in web.get(address(row, "workload-existing")).text
     )
     page = web.get(address(row, "proposal-costs"))
     assert "enter the number of cores licensed for VMware" in page.text

@@ -220,9 +220,9 @@ def test_paper_order_gets_one_page_and_no_link(draft):
 
     order.send("The array is on back order.")
 
-    order.web.post(order.url("plan-documents-dates-pdf"))
+    order.web.post(order.url("plan-order-dates-pdf"))
     run_batch()
-    response = order.web.post(order.url("plan-documents-dates-pdf"), follow=True)
+    response = order.web.post(order.url("plan-order-dates-pdf"), follow=True)
     (page,) = pypdf.PdfReader(io.BytesIO(response.content)).pages
     text = " ".join(page.extract_text().split())
     assert "The array is on back order." in text
@@ -320,8 +320,8 @@ def test_new_start_and_durations_apply_once_they_are_sent(order):
 
 def test_stale_form_and_second_click_send_nothing(order):
     order.enter(delivery_on=LATE)
-    web, url = order.web, order.url("plan-documents-dates")
-    stale = form_data(order.get("plan-documents-order"), "new-dates")
+    web, url = order.web, order.url("plan-order-dates")
+    stale = form_data(order.get("plan-order"), "new-dates")
     order.enter(delivery_on=LATE + WEEK)
 
     page = web.post(url, stale | {"note": "Back order"}, follow=True)
@@ -336,11 +336,11 @@ def test_stale_form_and_second_click_send_nothing(order):
 
 def test_progress_since_the_page_was_opened_makes_it_stale(order):
     order.enter(delivery_on=LATE)
-    form = form_data(order.get("plan-documents-order"), "new-dates")
+    form = form_data(order.get("plan-order"), "new-dates")
     with on("2027-06-01"):
         order.finish(*(task.key for task in tasks(order)[:2]))
 
-        order.web.post(order.url("plan-documents-dates"), form)
+        order.web.post(order.url("plan-order-dates"), form)
 
     assert order.version.new_dates.count() == 0
 
@@ -356,10 +356,10 @@ def test_expired_link_is_replaced_and_lasts_until_the_end(order):
 
 def test_closed_project_takes_no_dates_and_shows_no_warning(order, alice):
     order.enter(delivery_on=LATE, finish_by=LATE)
-    form = form_data(order.get("plan-documents-order"), "new-dates")
+    form = form_data(order.get("plan-order"), "new-dates")
     set_closed(row=reloaded(order.row), is_closed=True, by=alice)
 
-    order.web.post(order.url("plan-documents-dates"), form)
+    order.web.post(order.url("plan-order-dates"), form)
 
     assert (order.version.new_dates.count(), order.moves, order.warnings) == (0, {}, [])
     set_closed(row=reloaded(order.row), is_closed=False, by=alice)
@@ -428,7 +428,7 @@ def test_end_after_the_clients_last_day_is_reported_wherever_the_tasks_are(draft
     (warning,) = draft.warnings
     assert date(end) in warning
     assert date(end) in remarks(draft)[0]
-    for route in ("plan-wizard-migration", "plan-move"):
+    for route in ("plan-wizard-migration", "plan-waves"):
         assert draft.get(route).context["date_warnings"] == [warning]
 
 
@@ -440,11 +440,11 @@ def test_guest_gets_the_milestones_but_nothing_else_of_the_proposal(order, bob):
     order.row.guests.create(user=bob, role="viewer")
     guest = Person(bob).browser
 
-    for route in ("plan", "plan-move", "plan-documents-progress", "plan-move-calendar"):
+    for route in ("plan", "plan-waves", "plan-steps", "plan-waves-calendar"):
         text = guest.get(reverse(route, args=[order.row.code])).text
         assert "Secret party" not in text
         assert "last day" not in text
-    assert date(LATE) in guest.get(order.url("plan-documents-progress")).text
+    assert date(LATE) in guest.get(order.url("plan-steps")).text
 
 
 def test_handover_on_its_own_date_delays_nothing(team, alice):

@@ -53,7 +53,7 @@ def test_paper_order_reaches_the_accepted_order_and_the_order_list(row, record, 
     assert timezone.localdate(current_status(row).dates["accepted"]) == datetime.date(2027, 1, 8)
     assert Release.objects.get().order.at == current_status(row).dates["accepted"]
     assert added_items(web, row) == [("UPS", 3)]
-    assert not web.get(reverse("plan-documents-order", args=[row.code])).context["unconfirmed"]
+    assert not web.get(reverse("plan-order", args=[row.code])).context["unconfirmed"]
     page = web.get(reverse("plan-proposal", args=[row.code])).text
     assert all(text in page for text in ("Dana Roy (CFO)", "8 January 2027", "PO-4471", "UPS"))
     totals = web.get(reverse("plan-proposal", args=[row.code])).context["total_with_items"]

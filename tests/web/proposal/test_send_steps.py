@@ -267,7 +267,7 @@ def test_next_steps_after_acceptance_lead_into_accepted_option(web, row, alice):
 
     to_order = step(web, won)
 
-    assert url(won, "documents-order") in (to_order.url, to_order.alternative.url)
+    assert url(won, "order") in (to_order.url, to_order.alternative.url)
     assert step(web, row).url == reverse("plan", args=[won.code])
     web.post(url(won, "stage"), {"stage": "ordered"})
     assert str(won.code) in step(web, won).url

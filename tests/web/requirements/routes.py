@@ -3,13 +3,13 @@
 from tests.support.policy_row import EDIT, READ, plan
 
 ROUTES = {
-    "plan-requirements": plan(READ, EDIT),
-    "plan-requirements-tab": plan(READ, EDIT),
-    "plan-requirements-existing": plan(READ, EDIT),
-    "plan-requirements-totals": plan(None, EDIT, posted=200),
-    "plan-requirements-physical": plan(None, EDIT, posted=200),
-    "plan-requirements-import": plan(EDIT, EDIT, posted=200),
-    "plan-requirements-reading": plan(EDIT, mine=True),
-    "plan-requirements-import-review": plan(EDIT, EDIT, mine=True),
-    "plan-requirements-import-discard": plan(None, EDIT, mine=True),
+    "plan-workload": plan(READ, EDIT),
+    "plan-workload-tab": plan(READ, EDIT),
+    "plan-workload-existing": plan(READ, EDIT),
+    "plan-workload-totals": plan(None, EDIT, posted=200),
+    "plan-workload-physical": plan(None, EDIT, posted=200),
+    "plan-workload-import": plan(EDIT, EDIT, posted=200),
+    "plan-workload-reading": plan(EDIT, mine=True),
+    "plan-workload-import-review": plan(EDIT, EDIT, mine=True),
+    "plan-workload-import-discard": plan(None, EDIT, mine=True),
 }

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.django_db
 
 def page_of(web, team, by, *vms):
     row = create_plan(team=team, plan=a_plan(a_node(), vms=vms), by=by)
-    return web.get(reverse("plan-requirements", args=[row.code]))
+    return web.get(reverse("plan-workload", args=[row.code]))
 
 
 def test_identical_vms_are_grouped_into_types_with_quantity(sign_in, team, alice):
@@ -43,7 +43,7 @@ def test_recovery_group_shows_suggested_method_rpo_rto_and_bandwidth(sign_in, te
     web = sign_in(alice)
     disks = (VmDisk(name="System", size_gib=100),)
     row = create_plan(team=team, plan=a_plan(a_node(), vms=(a_vm("SQL", disks=disks),)), by=alice)
-    url = reverse("plan-requirements-tab", args=[row.code, "recovery"])
+    url = reverse("plan-workload-tab", args=[row.code, "recovery"])
     empty = web.get(url)
     values = {"name": "Orders", "lost_minutes": "5", "changed_gib_per_day": "10", "line_mbps": "50"}
 
@@ -74,7 +74,7 @@ def test_recovery_group_shows_suggested_method_rpo_rto_and_bandwidth(sign_in, te
 def test_client_requirements_are_shown_as_met_not_met_or_open(sign_in, team, alice):
     web = sign_in(alice)
     row = create_plan(team=team, plan=example("article-3nic-iscsi"), by=alice)
-    url = reverse("plan-requirements-tab", args=[row.code, "engagement"])
+    url = reverse("plan-workload-tab", args=[row.code, "engagement"])
     empty = web.get(url)
     rows = (("All VMs run", "node_failure"), ("No weak spot", "redundancy"), ("Restore in 4 h", ""))
     values = {

@@ -240,7 +240,7 @@ def test_settings_are_checked_merged_and_lead_back(web, row):
     page = press(page, "Save", max_vms_per_wave="8 VMs")
 
     assert "Regroup" in messages(page, "warning")
-    assert page.path == reverse("plan-move", args=[row.code])
+    assert page.path == reverse("plan-waves", args=[row.code])
     assert stored(row).migration == replace(
         migration().migration,
         method="instant_recovery",

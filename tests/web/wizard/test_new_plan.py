@@ -25,7 +25,7 @@ def test_next_alone_gives_sound_plan_whose_defaults_are_assumptions(first_step):
 
     row = PlanRow.objects.get()
     assert page.texts("//h1") == ["Your build plan is ready"]
-    assert page.tree.xpath("//a[@href=$url]", url=reverse("plan-documents-order", args=[row.code]))
+    assert page.tree.xpath("//a[@href=$url]", url=reverse("plan-order", args=[row.code]))
     assert (row.version, now(row)) == (1, quick_start({}))
     assert now(row).client.name is None
     assumed = assumed_places(now(row))

@@ -365,7 +365,7 @@ def test_assessment_leads_to_the_recovery_groups_of_a_new_option(web, today):
     response = web.post(reverse("plan-changes", args=[today.code]), {"planned": "recovery"})
 
     target = resolve(response.url)
-    assert (target.url_name, target.kwargs["tab"]) == ("plan-requirements-tab", "recovery")
+    assert (target.url_name, target.kwargs["tab"]) == ("plan-workload-tab", "recovery")
     assert target.kwargs["code"] != today.code
 
 

@@ -70,7 +70,7 @@ def notes(row):
         ),
         ("tasks-rate", {}, {"rate": 300}, {"rate": 500}),
         (
-            "documents-step",
+            "steps-own",
             {"name": "label"},
             {"text": "Red", "on_each_node": "on"},
             {"text": "Blue"},
@@ -126,8 +126,8 @@ def test_forms_and_links_follow_their_node_when_today_is_sorted(web, bob, store)
     forms = [
         (open_form(web, row, "edit", key=FIRST), {"note": "Riser"}),
         (open_form(web, row, "own", after=FIRST), OWN_TASK),
-        (open_page(web, row, "documents-note", step=LABEL.after), {"note": "Slot 4"}),
-        (open_page(web, row, "documents-step", step=LABEL.after), {"title": "Label it"}),
+        (open_page(web, row, "steps-note", step=LABEL.after), {"note": "Slot 4"}),
+        (open_page(web, row, "steps-own", step=LABEL.after), {"title": "Label it"}),
     ]
     correct_today(row, bob, reversed_nodes)
 
@@ -181,7 +181,7 @@ def test_note_does_not_land_on_a_wave_whose_vms_have_changed(web, alice, bob, te
 @pytest.mark.parametrize(
     ("route", "query", "typed"),
     [
-        ("documents-step", {"step": LABEL.after}, {"title": "Label it"}),
+        ("steps-own", {"step": LABEL.after}, {"title": "Label it"}),
         ("tasks-own", {"after": FIRST}, OWN_TASK),
     ],
 )

@@ -113,7 +113,7 @@ def test_physical_servers_replace_the_totals_only_if_asked_to(web, team, alice, 
         entry="totals", total_vms="2", total_memory="48", total_disk="1100"
     )
     sent = {"rows": SERVERS, "version": reloaded(row).version}
-    url = reverse("plan-requirements-physical", args=[row.code])
+    url = reverse("plan-workload-physical", args=[row.code])
     assert 'name="replaces_totals"' in web.post(url, sent).text
 
     confirm(web, web.post(url, sent | choice))
@@ -122,7 +122,7 @@ def test_physical_servers_replace_the_totals_only_if_asked_to(web, team, alice, 
 
 
 def replace_vms(web, row):
-    url = reverse("plan-requirements-import", args=[row.code], query={"from": "workload"})
+    url = reverse("plan-workload-import", args=[row.code], query={"from": "workload"})
     rows = "Name,vCPUs,Memory (GiB),Disks (GiB)\nWEB01,2,8,80"
     review = web.post(url, {"rows": rows}, follow=True).request["PATH_INFO"]
     web.post(review, {"version": row.version})
@@ -213,7 +213,7 @@ def test_totals_keep_the_rows_that_they_do_not_describe(web, team, alice, job, o
 
 def test_imported_physical_servers_outlast_a_list_of_vms(web, team, alice):
     row = create_plan(team=team, plan=request_for(), by=alice)
-    url = reverse("plan-requirements-physical", args=[row.code])
+    url = reverse("plan-workload-physical", args=[row.code])
     confirm(web, web.post(url, {"rows": SERVERS, "version": row.version}))
 
     replace_vms(web, reloaded(row))
@@ -226,7 +226,7 @@ def test_current_environment_counts_only_what_exists(web, team, alice):
     plan = with_origins(request_for(), Web="new", DB="physical")
     row = create_plan(team=team, plan=plan, by=alice)
 
-    context = web.get(reverse("plan-requirements-existing", args=[row.code])).context
+    context = web.get(reverse("plan-workload-existing", args=[row.code])).context
 
     assert context["vms"] == 2
     assert [shown.found.slug for shown in context["obstacles"]] == ["physical"]

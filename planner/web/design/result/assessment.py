@@ -194,5 +194,5 @@ def _create(request: PageRequest, opened: OpenedPlan, plan: Plan, summary: str) 
             "one out, remove it on the proposal's Prices step.",
         )
     if request.POST.get("planned") == RECOVERY:
-        return redirect("plan-requirements-tab", option.code, RECOVERY)
+        return redirect("plan-workload-tab", option.code, RECOVERY)
     return redirect("plan-wizard", option.code, LAST.slug)

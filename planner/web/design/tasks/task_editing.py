@@ -40,7 +40,7 @@ from planner.web.parts.plan_access import (
 from planner.web.parts.stale_work import SeenRevision, current_form
 from planner.web.parts.wizard_steps.steps import tasks_step
 
-ROUTES_BY_ORIGIN = {"move": "plan-move", "costs": "plan-proposal-costs"}
+ROUTES_BY_ORIGIN = {"move": "plan-waves", "costs": "plan-proposal-costs"}
 NEIGHBOR_CHANGED = (
     "The task was not moved, because the tasks changed after you opened the page. Check their "
     "order, and try again."

@@ -46,7 +46,7 @@ def application_preview(row: PlanRow, plan: Plan, application_list: ApplicationL
         title="Import applications",
         summary=f"The list assigns {vms} to {pluralize(len(vms_by_application), 'application')}.",
         button="Import applications",
-        back=("Migration", reverse("plan-move", args=[row.code])),
+        back=("Migration", reverse("plan-waves", args=[row.code])),
         report=report,
         headers=("Application", "VMs", "Criticality"),
         rows=[_application_cells(members) for members in vms_by_application.values()],

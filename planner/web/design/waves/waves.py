@@ -78,7 +78,7 @@ def page(request: PageRequest, code: UUID) -> HttpResponse:
             preview = application_preview(opened.row, plan, list_form.listed)
             return render_preview(request, preview, opened.row)
         if is_saved:
-            return redirect("plan-move", code)
+            return redirect("plan-waves", code)
 
     all_forms = (application_form, list_form, removal_form)
     context = {
@@ -178,7 +178,7 @@ def download(request: PageRequest, code: UUID, form: str) -> HttpResponse:
     change = dated_tasks(plan, dates if opened.plan.has_tasks else None)
     if form == "ics" and not (change.tasks or milestones):  # An empty calendar file is invalid.
         messages.info(request, "There are no tasks to add to a calendar yet.")
-        return redirect("plan-move", code)
+        return redirect("plan-waves", code)
     if form == "ics":
         data = task_calendar(
             change, str(code), timezone.now(), milestones, job=_job_name(opened.plan)

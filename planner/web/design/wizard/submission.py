@@ -53,7 +53,7 @@ def destination(request: PageRequest, row: PlanRow, steps: Sequence[Step]) -> st
         return reverse("plan-wizard-all", args=[code], query=query)
     if "import_vms" in request.POST:
         origin = "workload" if len(steps) == 1 else "wizard"
-        return reverse("plan-requirements-import", args=[code], query={"from": origin})
+        return reverse("plan-workload-import", args=[code], query={"from": origin})
     if url := requested_url(request, row):
         return url
     if len(steps) > 1:

@@ -102,7 +102,7 @@ def enter_totals(request: PageRequest, code: UUID) -> HttpResponse:
     row = save_from_button(request, opened, replace(opened.plan, vms=vms), summary=summary)
     if row is not None:
         message_done(request, row, f"{summary}.")
-    return redirect("plan-requirements-existing", code)
+    return redirect("plan-workload-existing", code)
 
 
 @plan_page
@@ -126,7 +126,7 @@ def add_physical(request: PageRequest, code: UUID) -> HttpResponse:
     row = save_from_button(request, opened, plan, summary=summary, save=save)
     if row is not None:
         message_done(request, row, f"{summary}.")
-    return redirect("plan-requirements-existing", code)
+    return redirect("plan-workload-existing", code)
 
 
 def _render_page(

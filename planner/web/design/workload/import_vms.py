@@ -43,8 +43,8 @@ from planner.web.parts.plan_access import (
 )
 
 ROUTES: dict[str, tuple[str, ...]] = {
-    ImportOrigin.VMS: ("plan-requirements",),
-    ImportOrigin.EXISTING: ("plan-requirements-existing",),
+    ImportOrigin.VMS: ("plan-workload",),
+    ImportOrigin.EXISTING: ("plan-workload-existing",),
     ImportOrigin.WORKLOAD: ("plan-wizard", "workload"),
     ImportOrigin.WIZARD: ("plan-wizard-all",),
 }
@@ -88,7 +88,7 @@ def reading(request: PageRequest, code: UUID, reading: UUID) -> HttpResponse:
             target = _origin_url(code, job.origin)
         else:
             args = [code, job.vm_import.code]
-            target = reverse("plan-requirements-import-review", args=args, query=request.GET)
+            target = reverse("plan-workload-import-review", args=args, query=request.GET)
         return HttpResponseClientRedirect(target) if wants_fragment(request) else redirect(target)
     context = {
         **_frame_context(opened, job.origin),
@@ -196,7 +196,7 @@ def _read_again(
     if opened.edits_for_team and (detects_columns or columns.needs_reading):
         vm_uploads.remember_columns(opened.row.team, assigned)
     args = [opened.row.code, vm_uploads.read_again(upload, assigned, sheets.assigned()).code]
-    return redirect(reverse("plan-requirements-reading", args=args, query=query))
+    return redirect(reverse("plan-workload-reading", args=args, query=query))
 
 
 def _import(

@@ -40,7 +40,7 @@ def physical_preview(row: PlanRow, plan: Plan, server_list: PhysicalList) -> Lis
         summary=summary,
         button="Add servers",
         alternative=alternative,
-        back=("Current environment", reverse("plan-requirements-existing", args=[row.code])),
+        back=("Current environment", reverse("plan-workload-existing", args=[row.code])),
         report=replace(server_list.report, remarks=tuple(remarks)),
         headers=("Server", *SIZE_HEADERS, "Operating system"),
         figures=SIZE_HEADERS,

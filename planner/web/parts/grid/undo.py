@@ -40,11 +40,11 @@ RETURN_ROUTES = frozenset(
     {
         *("plan", "plan-findings", "plan-documents", "plan-item"),
         *("plan-servers", "plan-servers-tab"),
-        *("plan-requirements", "plan-requirements-tab", "plan-networks", "plan-networks-tab"),
+        *("plan-workload", "plan-workload-tab", "plan-networks", "plan-networks-tab"),
         *("plan-storage", "plan-storage-tab", "plan-cluster", "plan-cluster-tab"),
         *("plan-history", "plan-history-comparison", "plan-proposal", "plan-proposal-send"),
         *("plan-wizard", "plan-wizard-all", "plan-wizard-result", "plan-wizard-migration"),
-        *("plan-tasks-window", "plan-move"),
+        *("plan-tasks-window", "plan-waves"),
     }
 )
 CLIENT_CHANGED = {

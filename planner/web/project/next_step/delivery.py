@@ -28,7 +28,7 @@ MARKS: dict[ProjectStage, str] = {  # button labels for the stages that the home
 def step_when_accepted(row: PlanRow, status: ProjectStatus) -> NextStep:
     if has_empty_order(row):
         return step_when_ordered(row, status)
-    order = Link("Open the order", reverse("plan-documents-order", args=[row.code]))
+    order = Link("Open the order", reverse("plan-order", args=[row.code]))
     questions = questions_step(row, "order", "Answer the open questions, then order the hardware")
     if status.is_building:  # Some steps can precede the order, so it may still be due.
         title = "Order the hardware, or mark it as ordered"
@@ -47,7 +47,7 @@ def _publish_url(row: PlanRow, purpose: Release.Status) -> str:
 
 def delivery_step(row: PlanRow, delivery_by: datetime.date, *, is_new: bool) -> NextStep:
     """Return the step while the supplier has yet to deliver, unless something is due from us."""
-    url = reverse("plan-documents-order", args=[row.code], fragment="dates")
+    url = reverse("plan-order", args=[row.code], fragment="dates")
     if is_new:
         text = f"Delivery is now expected by {date(delivery_by)}."
         return NextStep("Give the client the new dates", text, "Review the new dates", url)
@@ -60,7 +60,7 @@ def delivery_step(row: PlanRow, delivery_by: datetime.date, *, is_new: bool) -> 
 
 
 def step_when_ordered(row: PlanRow, status: ProjectStatus) -> NextStep:
-    steps = Link("Open the steps", reverse("plan-documents-progress", args=[row.code]))
+    steps = Link("Open the steps", reverse("plan-steps", args=[row.code]))
     if status.is_building:
         return _step_while_building(row, status)
     if step := questions_step(row, "order", OVERDUE):
@@ -83,7 +83,7 @@ def _step_while_building(row: PlanRow, status: ProjectStatus) -> NextStep:
     if progress and (progress.failed_validations or not progress.open_steps):
         return _step_after_build(row, status)
     title = "Finish the change" if row.is_planned_change else "Finish the build"
-    url = reverse("plan-documents-progress", args=[row.code])
+    url = reverse("plan-steps", args=[row.code])
     return NextStep(title, "", "Continue with the steps", url, builds_cluster=True)
 
 
@@ -107,7 +107,7 @@ def _step_after_build(row: PlanRow, status: ProjectStatus) -> NextStep:
     if not progress.is_validated:
         text = "No report covers all of this plan's nodes and tests."
         return NextStep("Complete the validation", text, "View report", url, sign_off)
-    url = reverse("plan-documents-tests", args=[row.code])
+    url = reverse("plan-acceptance-tests", args=[row.code])
     if progress.failed_tests:
         title = f"Resolve {pluralize(progress.failed_tests, 'failed acceptance test')}"
         text = "Repeat each test, or record that the client accepts its result."
