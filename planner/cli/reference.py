@@ -10,7 +10,7 @@ from planner.cli.output import OK, print_json, print_lines
 from planner.engine import plan_json
 from planner.engine.core.text.labels import version_name
 from planner.engine.rules import RULES, pack_version
-from planner.engine.rules.catalogue import catalogue
+from planner.engine.rules.catalog import catalog
 
 
 def run_schema(options: argparse.Namespace) -> int:
@@ -22,7 +22,7 @@ def run_schema(options: argparse.Namespace) -> int:
 def run_rules(options: argparse.Namespace) -> int:
     """Print the rule catalog."""
     if options.format == "json":
-        print_json(catalogue())
+        print_json(catalog())
         return OK
     lines = [f"Rule pack {pack_version()}, {len(RULES)} rules"]
     for rule_id in sorted(RULES):

@@ -92,9 +92,8 @@ def milestones_by_output(order, document):
     for step in documents.blocks(document, StepBlock):
         if step.title == "Hand over the documentation":
             outputs["step"] = {"Handover": days(dict(step.facts)["When"])}
-    steps = openpyxl.load_workbook(io.BytesIO(order.get("plan-build-workbook").content))[
-        "Build steps"
-    ]
+    workbook = order.get("plan-build-workbook").content
+    steps = openpyxl.load_workbook(io.BytesIO(workbook))["Build steps"]
     for cells in steps.values:
         if match := re.search(r"Hand over the documentation\nWhen: (.*)", str(cells[1])):
             outputs["workbook"] = {"Handover": days(match[1])}

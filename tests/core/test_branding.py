@@ -12,7 +12,7 @@ from planner.engine.core.branding import (
     check_logo,
     contrast_with_white,
     logo_data_url,
-    readable_colour,
+    readable_color,
 )
 
 
@@ -31,19 +31,19 @@ def test_contrast_ratio_matches_wcag_reference_values(colour, ratio):
 
 @pytest.mark.parametrize("colour", ["#000000", "#1f4e79", "#767676", "#0e5a60"])
 def test_color_with_sufficient_contrast_is_unchanged(colour):
-    assert readable_colour(colour) == colour
+    assert readable_color(colour) == colour
 
 
 @pytest.mark.parametrize(
     ("colour", "tone"), [("#777777", "#767676"), ("#ffffff", "#767676"), ("#ff0000", "#ee0000")]
 )
 def test_light_color_is_darkened_to_nearest_readable_shade(colour, tone):
-    assert readable_colour(colour) == tone
+    assert readable_color(colour) == tone
 
 
 @pytest.mark.parametrize("colour", ["#ffcc00", "#00ffff", "#c8e6c9", "#ff8800", "#fefefe"])
 def test_darkened_color_just_meets_minimum_contrast(colour):
-    tone = readable_colour(colour)
+    tone = readable_color(colour)
 
     assert contrast_with_white(tone) >= 4.5
     assert contrast_with_white(tone) < 4.7

@@ -53,36 +53,36 @@ def png_size(png: bytes) -> tuple[int, int]:
     return int(width), int(height)
 
 
-def check_accent(colour: str) -> None:
+def check_accent(color: str) -> None:
     """Raise ``InvalidBrandingError`` unless the color is ``#rrggbb`` in lowercase."""
-    if not ACCENT.fullmatch(colour):
+    if not ACCENT.fullmatch(color):
         raise InvalidBrandingError("The accent color must be in #rrggbb format.")
 
 
-def contrast_with_white(colour: str) -> float:
+def contrast_with_white(color: str) -> float:
     """Return the WCAG 2.2 contrast ratio (1 to 21) between a ``#rrggbb`` color and white."""
-    red, green, blue = (_linear(channel) for channel in _channels(colour))
+    red, green, blue = (_linear(channel) for channel in _channels(color))
     luminance = 0.2126 * red + 0.7152 * green + 0.0722 * blue
     return 1.05 / (luminance + 0.05)
 
 
-def readable_colour(colour: str) -> str:
+def readable_color(color: str) -> str:
     """Return the color, or the nearest darker shade that has enough contrast on white."""
     for parts in range(255, -1, -1):
-        tone = _darken(colour, parts)
+        tone = _darken(color, parts)
         if contrast_with_white(tone) >= MIN_CONTRAST:
             return tone
     raise AssertionError("black is readable on white")
 
 
-def _darken(colour: str, parts: int) -> str:
+def _darken(color: str, parts: int) -> str:
     """Scale a color's RGB channels by ``parts / 255``, which preserves its hue."""
-    return "#" + "".join(f"{channel * parts // 255:02x}" for channel in _channels(colour))
+    return "#" + "".join(f"{channel * parts // 255:02x}" for channel in _channels(color))
 
 
-def _channels(colour: str) -> tuple[int, int, int]:
-    check_accent(colour)
-    return int(colour[1:3], 16), int(colour[3:5], 16), int(colour[5:7], 16)
+def _channels(color: str) -> tuple[int, int, int]:
+    check_accent(color)
+    return int(color[1:3], 16), int(color[3:5], 16), int(color[5:7], 16)
 
 
 def _linear(channel: int) -> float:

@@ -14,7 +14,7 @@ from xml.etree import ElementTree  # it only writes here
 
 from planner.engine.diagrams.cluster import Drawing, standalone_svg
 from planner.engine.diagrams.shapes import Box, Diagram, Dot, Label, Line, ShapeGroup
-from planner.engine.diagrams.svg import COLOURS, DASHED, EDGE, EDGES, INK, WHITE
+from planner.engine.diagrams.svg import COLORS, DASHED, EDGE, EDGES, INK, WHITE
 
 NEAR = 1.5  # pixels between the end of a line and the edge that it touches
 THIN = 8  # lines attach anywhere on shapes up to this size, such as ports
@@ -136,7 +136,7 @@ def _trunks(diagram: Diagram) -> list[Line]:
 
 
 def _draw_dot(page: _Page, dot: Dot) -> None:
-    color = COLOURS[dot.family]
+    color = COLORS[dot.family]
     fill = WHITE if dot.hollow else color
     frame = (dot.x - DOT / 2, dot.y - DOT / 2, DOT, DOT)
     page.vertex(frame, f"ellipse;fillColor={fill};strokeColor={color};html=1")
@@ -182,7 +182,7 @@ def _draw_shapes(page: _Page, group: ShapeGroup, trunks: Sequence[Line]) -> None
 
 def _draw_trunk(page: _Page, line: Line) -> None:
     thickness = 2 if line.kind == "bus" else 1
-    color = EDGE if line.kind == "hair" else COLOURS[line.family]
+    color = EDGE if line.kind == "hair" else COLORS[line.family]
     x, y = min(line.x1, line.x2), min(line.y1, line.y2)
     if line.y1 == line.y2:
         y -= thickness / 2
@@ -214,12 +214,12 @@ def _claim_labels(box: Box, free_labels: list[Label]) -> list[Label]:
 
 def _style(box: Box, inside: Sequence[Label]) -> str:
     if box.kind == "port":
-        return f"fillColor={COLOURS[box.family]};strokeColor=none;html=1"
+        return f"fillColor={COLORS[box.family]};strokeColor=none;html=1"
     edge = EDGES.get(box.kind, EDGE)
     indent = min((label.x for label in inside), default=box.x) - box.x
     top = min((label.frame[1] for label in inside), default=box.y) - box.y - TEXT_TOP
     return (
-        f"fillColor={COLOURS[box.kind]};strokeColor={edge};dashed={int(box.kind in DASHED)};html=1;"
+        f"fillColor={COLORS[box.kind]};strokeColor={edge};dashed={int(box.kind in DASHED)};html=1;"
         f"whiteSpace=wrap;align=left;verticalAlign=top;spacing=0;spacingTop={top:.0f};"
         f"spacingLeft={indent:.0f};fontColor={WHITE if box.kind == 'switch' else INK}"
     )
@@ -268,7 +268,7 @@ def _continuation(
 
 def _draw_line(page: _Page, line: Line, path: list[Point], dots: dict[Point, Dot]) -> None:
     """Add a connector along ``path`` that looks like ``line``, attached to what its ends touch."""
-    color = EDGE if line.kind == "hair" else COLOURS[line.family]
+    color = EDGE if line.kind == "hair" else COLORS[line.family]
     style = f"endArrow=none;html=1;rounded=0;strokeColor={color};dashed={int(line.dashed)}"
     ends = {}
     # draw.io has three words for each end: for the shape, the side of it, and the arrowhead.

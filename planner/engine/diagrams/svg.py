@@ -32,7 +32,7 @@ KINDS = {
 INK = "#14181b"
 SOFT = "#4a555a"
 WHITE = "#ffffff"
-COLOURS: dict[str, str] = {
+COLORS: dict[str, str] = {
     "lan": "#0a827c",
     "cluster": "#7557d1",
     "storage": "#b05f00",
@@ -150,7 +150,7 @@ def _paths(parts: Iterable[tuple[str, str]]) -> list[dict[str, str]]:
     """
     by_kind = by_key(parts)
     return [
-        {"kind": kind, "colour": COLOURS[kind], "d": SafeString("".join(segments))}
+        {"kind": kind, "color": COLORS[kind], "d": SafeString("".join(segments))}
         for kind, segments in by_kind.items()
     ]
 
@@ -180,7 +180,7 @@ def _texts(group: ShapeGroup) -> Iterator[dict[str, object]]:
             "face": face.name,
             "size": f"{face.size:g}",
             "weight": "600" if face.strong else "400",
-            "colour": _text_color(face),
+            "color": _text_color(face),
             "labels": entries,
         }
 

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from planner.engine.change_plan.schedule.timetable import date_range
-from planner.engine.core.branding import readable_colour
+from planner.engine.core.branding import readable_color
 from planner.engine.core.text.formatting import date
 from planner.engine.documents.client_answer import NO_SPACES
 from planner.engine.documents.content.blocks import (
@@ -117,7 +117,7 @@ def notice_document(notice: DatesNotice, info: DocumentInfo) -> Document:
         footer=notice.client,
         sections=(Section("", "", tuple(body)),),
         author=info.team,
-        accent=readable_colour(info.accent or ACCENT),
+        accent=readable_color(info.accent or ACCENT),
         logo=info.logo,
         made_on=notice.sent_on,
         language="en-US",

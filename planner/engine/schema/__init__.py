@@ -16,7 +16,7 @@ from planner.engine.schema.cluster import (
     Quorum,
     Witness,
 )
-from planner.engine.schema.hardware import Cable, CableColour, Certification
+from planner.engine.schema.hardware import Cable, CableColor, Certification
 from planner.engine.schema.health import Observation
 from planner.engine.schema.licenses import OwnedLicenses
 from planner.engine.schema.migration import (
@@ -67,7 +67,7 @@ __all__ = [
     "ArrayPort",
     "Assumption",
     "Cable",
-    "CableColour",
+    "CableColor",
     "CapacityPolicy",
     "Certification",
     "Client",

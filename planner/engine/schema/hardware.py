@@ -5,7 +5,7 @@ from typing import Any, Literal
 from planner.engine.schema.field_info import optional, plan_model
 from planner.engine.schema.fields import CertifiedVersion, Date, Number, Text
 
-CableColour = Literal[
+CableColor = Literal[
     "blue", "yellow", "red", "green", "orange", "violet", "white", "grey", "aqua", "black"
 ]
 
@@ -32,7 +32,7 @@ class Cable:
     ``analysis.connections.cables`` suggests values for the fields that are not set.
     """
 
-    colour: CableColour | None = optional(
+    colour: CableColor | None = optional(
         "Cable color", "Select the color of the cable or its marker."
     )
     length_metres: Number | None = optional("Cable length", unit="m")

@@ -162,7 +162,7 @@ def size_export(
     failures: int = 1,
     vcpus_per_core: float = 4,
     include_off: bool = False,
-    licence_prices: LicensePrices | None = None,
+    license_prices: LicensePrices | None = None,
     basis: Basis = "allocated",
     storage: SizedStorage = "san",
 ) -> dict[str, Any]:
@@ -186,7 +186,7 @@ def size_export(
     sizing = ExportSizing(
         inventory=inventory,
         servers=offers,
-        prices=licence_prices or default_license_prices(offers),
+        prices=license_prices or default_license_prices(offers),
         policy=CapacityPolicy(
             node_failures_to_tolerate=failures,
             vcpus_per_core_limit=vcpus_per_core,

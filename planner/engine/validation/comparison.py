@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from enum import StrEnum
 
-from planner.engine.validation.forecast.catalogue import find_test
+from planner.engine.validation.forecast.catalog import find_test
 from planner.engine.validation.forecast.results import Forecast, ForecastLine
 from planner.engine.validation.forecast.tests import ExpectedOutcome
 from planner.engine.validation.report import ReportedOutcome, ReportedTest, ValidationReport

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from planner.engine.core.plan import Plan
 from planner.engine.validation.comparison import REPORTED_SEVERITY
-from planner.engine.validation.forecast.catalogue import find_test, tests_of
+from planner.engine.validation.forecast.catalog import find_test, tests_of
 from planner.engine.validation.forecast.engine import why_skipped
 from planner.engine.validation.report import ReportedOutcome, ValidationReport
 from planner.engine.validation.report_mismatches import name_key, report_mismatches

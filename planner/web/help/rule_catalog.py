@@ -15,7 +15,7 @@ from planner.engine.core.plan import VERSIONS
 from planner.engine.core.text.formatting import LEVEL_WORDS, and_list
 from planner.engine.core.text.labels import SHORT_VERSIONS, VERSION_WORDS
 from planner.engine.rules import RULES, Level, Rule, pack_version
-from planner.engine.rules.catalogue import catalogue
+from planner.engine.rules.catalog import catalog
 from planner.engine.rules.facts import Fact, Source, facts, linked_sources
 from planner.engine.rules.fixes import fixes_of
 from planner.web.help.rule_examples import present_examples
@@ -243,8 +243,8 @@ def subjects(rules: Iterable[Rule]) -> list[tuple[str, list[Domain]]]:
 
 @require_safe
 @gzip_page
-def catalogue_json(request: PublicRequest) -> JsonResponse:
-    return JsonResponse(catalogue())
+def catalog_json(request: PublicRequest) -> JsonResponse:
+    return JsonResponse(catalog())
 
 
 @require_safe

@@ -22,9 +22,9 @@ def style_address(accent: str, paper: str = DEFAULT_PAPER) -> str:
 
 
 @require_safe
-def page(request: HttpRequest, colour: str) -> HttpResponse:
+def page(request: HttpRequest, color: str) -> HttpResponse:
     """Serve the document style sheet with a team's accent color and paper size."""
-    accent = f"#{colour}"
+    accent = f"#{color}"
     paper = request.GET.get("paper", DEFAULT_PAPER)
     if paper not in PAPERS:
         raise Http404

@@ -11,7 +11,7 @@ from planner.engine.analysis.disjoint_sets import DisjointSets
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.labels import choices
-from planner.engine.schema import Cable, CableColour, Node, StorageArray, Switch
+from planner.engine.schema import Cable, CableColor, Node, StorageArray, Switch
 
 CLIENT_NETWORK = "Client network"  # the other end of an uplink
 
@@ -109,7 +109,7 @@ def _other_end(
     return None, CableEnd(port=text)
 
 
-def _suggest_colors(ports: Iterable[CabledPort]) -> dict[str, CableColour]:
+def _suggest_colors(ports: Iterable[CabledPort]) -> dict[str, CableColor]:
     """Map each port's path to a cable color, with one color per network or fabric.
 
     Ports with no known purpose are omitted, as are those for which no color is left.
@@ -133,7 +133,7 @@ def _group_by_use(ports: list[CabledPort]) -> list[list[CabledPort]]:
     return list(by_key((related_uses.of(min(port.uses)), port) for port in ports).values())
 
 
-def _first_entered_color(ports: list[CabledPort]) -> CableColour | None:
+def _first_entered_color(ports: list[CabledPort]) -> CableColor | None:
     return next((port.entered.colour for port in ports if port.entered.colour), None)
 
 

@@ -79,9 +79,9 @@ class Document:
         return tuple(section for section in self.sections if self.has_contents and section.title)
 
 
-def tint(colour: str, share: float) -> str:
+def tint(color: str, share: float) -> str:
     """Blend a ``#rrggbb`` color with white. A ``share`` of 1 leaves the color unchanged."""
-    channels = (int(colour[start : start + 2], 16) for start in (1, 3, 5))
+    channels = (int(color[start : start + 2], 16) for start in (1, 3, 5))
     return "#" + "".join(f"{round(255 - (255 - channel) * share):02x}" for channel in channels)
 
 

@@ -13,7 +13,7 @@ from planner.engine.analysis.capacity.guessed_demands import (
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.change_plan.model import task_numbers
-from planner.engine.core.branding import readable_colour
+from planner.engine.core.branding import readable_color
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.added_parts import count_gpus
@@ -507,7 +507,7 @@ def document(prepared: Prepared, info: DocumentInfo, language: str = "en") -> Do
 
 def suggested_document(prepared: Prepared, info: DocumentInfo, language: str = "en") -> Document:
     """Return the proposal as it reads without the offer's edits."""
-    accent = readable_colour(info.accent or ACCENT)
+    accent = readable_color(info.accent or ACCENT)
     return LANGUAGES[language].document(prepared.proposal, info, accent)
 
 

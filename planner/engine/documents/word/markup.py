@@ -72,8 +72,8 @@ def paint(
     if sides:
         properties.append(parse_xml(f"<w:tcBorders {W}>{sides}</w:tcBorders>"))
     if fill:
-        colour = fill.lstrip("#")
-        properties.append(parse_xml(f'<w:shd {W} w:val="clear" w:color="auto" w:fill="{colour}"/>'))
+        color = fill.lstrip("#")
+        properties.append(parse_xml(f'<w:shd {W} w:val="clear" w:color="auto" w:fill="{color}"/>'))
     if right_mm is not None:
         edge = f'<w:right w:w="{Mm(right_mm).twips}" w:type="dxa"/>'
         properties.append(parse_xml(f"<w:tcMar {W}>{edge}</w:tcMar>"))

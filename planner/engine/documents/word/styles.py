@@ -42,48 +42,48 @@ EDGE_MM, FOOT_GAP_MM = 8, 2  # page edge to header and footer; space above the f
 class Look(NamedTuple):
     """A Word paragraph style, with the font size and the space before and after in points.
 
-    ``colour`` is a hexadecimal RGB value or ``ACCENT``.
+    ``color`` is a hexadecimal RGB value or ``ACCENT``.
     """
 
     size: float
     before: float = 0
     after: float = 6
     strong: bool = False
-    colour: str = INK
+    color: str = INK
 
 
 STYLES = {
     "Normal": Look(11),
     "Title": Look(25, 12, 2, strong=True),
-    "Subtitle": Look(13.5, 0, 11, colour=SOFT),
+    "Subtitle": Look(13.5, 0, 11, color=SOFT),
     "Heading 1": Look(19, 0, 11, strong=True),
     "Heading 2": Look(13, 15, 5, strong=True),
-    "Heading 3": Look(11, 0, 2, strong=True, colour=ACCENT),
+    "Heading 3": Look(11, 0, 2, strong=True, color=ACCENT),
     "TOC Heading": Look(13, 15, 5, strong=True),
     "toc 1": Look(11, 0, 3),
-    "Header": Look(9, 0, 0, colour=SOFT),
-    "Footer": Look(9, 0, 0, colour=SOFT),
+    "Header": Look(9, 0, 0, color=SOFT),
+    "Footer": Look(9, 0, 0, color=SOFT),
     "Lead": Look(13, 2, 9),
-    "Small": Look(9, 0, 7, colour=SOFT),
+    "Small": Look(9, 0, 7, color=SOFT),
     "Picture": Look(11, 9, 6),
-    "Caption": Look(9, 0, 11, colour=SOFT),
-    "Label": Look(9.5, 0, 2, colour=SOFT),
+    "Caption": Look(9, 0, 11, color=SOFT),
+    "Label": Look(9.5, 0, 2, color=SOFT),
     "Table Title": Look(10.5, 4, 2, strong=True),
     "Table Head": Look(10.5, 2.5, 3, strong=True),
-    "Table Group": Look(10.5, 8, 2.5, strong=True, colour=ACCENT),
-    "Table Note": Look(9, 4, 12, colour=SOFT),
+    "Table Group": Look(10.5, 8, 2.5, strong=True, color=ACCENT),
+    "Table Note": Look(9, 4, 12, color=SOFT),
     "Cell": Look(10.5, 3.6, 3.6),
     "Dense Cell": Look(10, 1.3, 1.3),
-    "Cell Note": Look(8.5, 0, 2.5, colour=SOFT),
+    "Cell Note": Look(8.5, 0, 2.5, color=SOFT),
     "Step Title": Look(12, 12, 4, strong=True),
     "Step": Look(11, 0, 4),
     "Command": Look(11, 2, 5),
     "Box": Look(8.5, 2.2, 0),
-    "Value": Look(16, 4, 0, strong=True, colour=ACCENT),
-    "Boxed Title": Look(11, 5, 1, strong=True, colour=ACCENT),
+    "Value": Look(16, 4, 0, strong=True, color=ACCENT),
+    "Boxed Title": Look(11, 5, 1, strong=True, color=ACCENT),
     "Boxed": Look(11, 0, 5),
     "Author": Look(14, 0, 0, strong=True),
-    "Kind": Look(9, 0, 0, strong=True, colour=ACCENT),
+    "Kind": Look(9, 0, 0, strong=True, color=ACCENT),
     "Gap": Look(6, 0, 5),
     "To Sign": Look(11, 18, 2),
     "List Bullet": Look(11, 0, 3),
@@ -94,11 +94,11 @@ STYLES = {
 # A summary page is fitted to the measurements of the PDF, so it must be no taller in Word.
 SUMMARY_STYLES = STYLES | {
     "Title": Look(22, 0, 2, strong=True),
-    "Subtitle": Look(12, 0, 7, colour=SOFT),
+    "Subtitle": Look(12, 0, 7, color=SOFT),
     "Picture": Look(11, 0, 0),
     "Table Title": Look(11.5, 6, 1, strong=True),
     "Table Head": Look(9.5, 1, 2, strong=True),
-    "Table Note": Look(9, 3, 5, colour=SOFT),
+    "Table Note": Look(9, 3, 5, color=SOFT),
     "Dense Cell": Look(10, 0.7, 0.7),
     "Gap": Look(6, 0, 0),
 }
@@ -107,7 +107,7 @@ TIGHT_STYLES = STYLES | {
     "Title": Look(21, 4, 2, strong=True),
     "Heading 2": Look(13, 7, 2, strong=True),
     "Lead": Look(12, 0, 5),
-    "Small": Look(9, 0, 4, colour=SOFT),
+    "Small": Look(9, 0, 4, color=SOFT),
     "Table Head": Look(10, 1.5, 2, strong=True),
     "Gap": Look(6, 0, 0),
 }
@@ -185,7 +185,7 @@ def _apply_look(style: ParagraphStyle, look: Look, accent: str) -> None:
     style.font.size = Pt(size)
     style.font.bold = look.strong
     style.font.italic = False
-    style.font.color.rgb = _colour(accent if look.colour == ACCENT else look.colour)
+    style.font.color.rgb = _color(accent if look.color == ACCENT else look.color)
     _remove_children(style.element.get_or_add_rPr(), ("rFonts", "spacing"))
     _remove_children(style.element.get_or_add_pPr(), LEFT_OUT)
     layout = style.paragraph_format
@@ -205,7 +205,7 @@ def _remove_children(parent: BaseOxmlElement, tags: tuple[str, ...]) -> None:
             parent.remove(child)
 
 
-def _colour(text: str) -> RGBColor:
+def _color(text: str) -> RGBColor:
     return RGBColor.from_string(text.lstrip("#").upper())
 
 
@@ -217,13 +217,13 @@ def _add_character_styles(word: WordDocument, accent: str) -> None:
     ]
     for style in styles:
         assert isinstance(style, CharacterStyle)  # noqa: S101 - tells mypy
-    code, box, coloured = (style.font for style in styles)
+    code, box, colored = (style.font for style in styles)
     code.name = CODE_FONT
     code.size = Pt(_font_size(9.25))
     code.no_proof = True
     box.name = BOX_FONT
     box.size = Pt(_font_size(10.5))
-    coloured.color.rgb = _colour(accent)  # not bold, which Word would toggle off in bold text
+    colored.color.rgb = _color(accent)  # not bold, which Word would toggle off in bold text
 
 
 def _set_language(word: WordDocument, language: str) -> None:

@@ -19,29 +19,29 @@ def use_theme(word: WordDocument, accent: str) -> None:
 
     All text, borders and backgrounds in that color are changed to refer to the theme.
     """
-    colour = accent.lstrip("#").upper()
+    color = accent.lstrip("#").upper()
     pale = tint(accent, TINT).lstrip("#").upper()
-    if colour == INK.upper():  # body text would be recolored too
+    if color == INK.upper():  # body text would be recolored too
         return
-    _set_accent(word, colour.encode())
+    _set_accent(word, color.encode())
     for root in (word.element, word.styles.element, word.part.numbering_part.element):
         for element in root.iter():
             # Text has a color element, whereas a border has a color attribute.
             attribute = "w:val" if element.tag == qn("w:color") else "w:color"
-            if element.get(qn(attribute), "").upper() == colour:
+            if element.get(qn(attribute), "").upper() == color:
                 element.set(qn("w:themeColor"), ACCENT)
             if element.get(qn("w:fill"), "").upper() == pale:
                 element.set(qn("w:themeFill"), ACCENT)
                 element.set(qn("w:themeFillTint"), f"{round(255 * TINT):02X}")
 
 
-def _set_accent(word: WordDocument, colour: bytes) -> None:
+def _set_accent(word: WordDocument, color: bytes) -> None:
     """Replace the theme with a recolored copy, because python-docx cannot edit it."""
     relations = word.part.rels
     relation_id = next(
         key for key in relations if relations[key].reltype == RELATIONSHIP_TYPE.THEME
     )
     old_theme = relations.pop(relation_id).target_part
-    xml = FIRST_ACCENT.sub(rb"\g<1>" + colour, old_theme.blob)
+    xml = FIRST_ACCENT.sub(rb"\g<1>" + color, old_theme.blob)
     new_theme = Part(old_theme.partname, old_theme.content_type, xml, word.part.package)
     word.part.relate_to(new_theme, RELATIONSHIP_TYPE.THEME)

@@ -1,6 +1,6 @@
 """Forecast the result of each test in Microsoft's cluster validation (Test-Cluster)."""
 
-from planner.engine.validation.forecast.catalogue import CATEGORIES, TESTS, find_test
+from planner.engine.validation.forecast.catalog import CATEGORIES, TESTS, find_test
 from planner.engine.validation.forecast.engine import forecast
 from planner.engine.validation.forecast.results import (
     Forecast,

@@ -8,7 +8,7 @@ from planner.engine.core.paths import first_field
 from planner.engine.core.plan import Plan
 from planner.engine.rules import Finding, Report, Unknown
 from planner.engine.rules.queries.storage import BLOCK
-from planner.engine.validation.forecast.catalogue import tests_of
+from planner.engine.validation.forecast.catalog import tests_of
 from planner.engine.validation.forecast.results import Forecast, ForecastLine
 from planner.engine.validation.forecast.tests import (
     CLUSTER,

@@ -12,7 +12,7 @@ from planner.engine.core.text.labels import label
 from planner.engine.core.text.subject_labels import field_at, subject_label
 from planner.engine.rules import Finding, Unknown
 from planner.engine.schema.fields import Version
-from planner.engine.validation.forecast.catalogue import CATEGORIES
+from planner.engine.validation.forecast.catalog import CATEGORIES
 from planner.engine.validation.forecast.tests import (
     ELLIPSIS,
     OUTCOME_WORDS,

@@ -6,7 +6,7 @@ from planner.engine.rules.base import RULES, Rule
 from planner.engine.rules.pack import pack_version
 
 
-def catalogue() -> dict[str, Any]:
+def catalog() -> dict[str, Any]:
     """Return the rule pack version and all rules, sorted by ID, as JSON-serializable data."""
     return {
         "rule_pack": pack_version(),
