@@ -3,11 +3,11 @@
 from django.db import models
 from django.urls import reverse
 
-from planner.models.jobs import Job
+from planner.models.jobs import BackgroundJob
 from planner.models.plans import Plan
 
 
-class ClusterReport(Job):
+class ClusterReport(BackgroundJob):
     """An uploaded Get-ClusterReport.ps1 file, which a worker compares with the plan.
 
     ``original`` is the compressed file, and ``compared_with`` is the plan revision used. ``result``
@@ -27,10 +27,10 @@ class ClusterReport(Job):
     counts = models.JSONField(default=dict)
     result = models.JSONField(default=dict)
 
-    class Meta(Job.Meta):
+    class Meta(BackgroundJob.Meta):
         ordering = ["-read_at", "-pk"]
         constraints = [
-            *Job.Meta.constraints,
+            *BackgroundJob.Meta.constraints,
             models.UniqueConstraint(fields=["plan", "sha256"], name="clusterreport_once"),
         ]
 

@@ -5,7 +5,7 @@ They cover creating a link, answering the questions, and applying the answers to
 
 import pytest
 
-from planner.models import Question
+from planner.models import ClientQuestion
 from planner.services.links import client_questions
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
@@ -66,7 +66,7 @@ def test_client_answers_entered_on_phone_are_applied_to_plan(scripted, browser, 
 def test_leaving_page_with_unsaved_answer_shows_warning(scripted, team, alice):
     plan = example("half-done-2019")
     row = create_plan(team=team, plan=plan, by=alice)
-    question = Question(words="Who cables the racks?")
+    question = ClientQuestion(words="Who cables the racks?")
     _, token = client_questions.create_question_link(
         row=row, by=alice, owner="other", label="x", days=3, questions=[question]
     )

@@ -53,7 +53,8 @@ PLANS = RECORDED["plans"]
 @pytest.fixture
 def rows(db):
     """Load and upgrade the recorded plans, and return them by title and option."""
-    for record in serializers.deserialize("json", RECORDED["rows"], ignorenonexistent=True):
+    recorded_rows = RECORDED["rows"].replace('"issued_', '"released_')  # renamed in 2.0.0
+    for record in serializers.deserialize("json", recorded_rows, ignorenonexistent=True):
         record.save()
     with connection.cursor() as cursor:
         for statement in connection.ops.sequence_reset_sql(no_style(), apps.get_models()):

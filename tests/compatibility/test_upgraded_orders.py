@@ -89,7 +89,7 @@ def test_upgrade_records_each_kind_of_order(team, alice, monkeypatch, settings):
     items = list(Order.objects.filter(optional_items__0__isnull=False).values("optional_items"))
     now, option_a = timezone.now(), deals["overruled"].option("A")
     first_mark = deals["completed"].option("A")
-    closed_at = deals["revived"].version(1).issued_at + timedelta(microseconds=1)
+    closed_at = deals["revived"].version(1).released_at + timedelta(microseconds=1)
 
     def as_in_version_1_9(projects):
         projects.filter(pk=ids["unnamed"]).update(accepted_at=now)

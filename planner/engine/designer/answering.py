@@ -41,7 +41,7 @@ from planner.engine.designer.questions.addresses import wrapped_series
 from planner.engine.designer.questions.answers import QUESTIONS, SOCKETS, Answers, default_answers
 from planner.engine.designer.questions.cards import cards, own_cards_of_hosts
 from planner.engine.designer.questions.identity import with_renamed_nodes
-from planner.engine.designer.questions.question import AnswersError, Question, Turn
+from planner.engine.designer.questions.question import AnswersError, Turn, WizardQuestion
 from planner.engine.designer.questions.room_limits import refuse_new_obstacles
 from planner.engine.designer.stages.networks import lan_of, with_lan
 from planner.engine.designer.stages.servers import CORES, MEMORY
@@ -388,13 +388,13 @@ def _rules_out_pair(answers: Answers) -> bool:
     )
 
 
-def _mark_as_entered(plan: Plan, question: Question) -> Plan:
+def _mark_as_entered(plan: Plan, question: WizardQuestion) -> Plan:
     values = question.all_values(plan)
     assumed_paths = {path(*names) for names, _ in values if is_assumed(plan, *names)}
     return confirm(plan, assumed_paths, question.patterns) if assumed_paths else plan
 
 
-def _mark_as_assumed(plan: Plan, question: Question) -> Plan:
+def _mark_as_assumed(plan: Plan, question: WizardQuestion) -> Plan:
     if question is QUESTIONS["subnet"]:
         values = question.main_values(plan)  # An entered VLAN stays entered with a default subnet.
     else:

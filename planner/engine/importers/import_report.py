@@ -1,8 +1,8 @@
 """The report that every list reader returns: used columns, ignored columns and remarks.
 
-Pages show it with ``parts/_import_report.html``, commands print ``report_lines``, and JSON output uses
-``dataclasses.asdict``. A cell that an import does not use as written must be in an ignored column
-or be named in a remark.
+Pages show it with ``parts/_import_report.html``, commands print ``report_lines``, and JSON output
+uses ``dataclasses.asdict``. A cell that an import does not use as written must be in an ignored
+column or be named in a remark.
 """
 
 from collections.abc import Iterable, Mapping, Sequence

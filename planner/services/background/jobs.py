@@ -1,4 +1,4 @@
-"""The background job queue, stored as rows of the models that inherit from ``Job``.
+"""The background job queue, stored as rows of the models that inherit from ``BackgroundJob``.
 
 A job waits, runs under a claim with a lease, and ends as done or failed. Every transition is a
 single conditional UPDATE, so only the worker that holds the claim can write a result. If a worker
@@ -20,12 +20,12 @@ from django.db import OperationalError, connections
 from django.db.models import F, QuerySet
 from django.utils import timezone
 
-from planner.models import DocumentWorker, Job
+from planner.models import BackgroundJob, DocumentWorker
 from planner.services.outages import outage_cause
 
 log = logging.getLogger(__name__)
 
-State = Job.State
+State = BackgroundJob.State
 
 GIVE_UP_AFTER = datetime.timedelta(days=1)
 SHORTEST_PAUSE = datetime.timedelta(seconds=10)
@@ -50,7 +50,7 @@ class LostClaimError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Claim[J: Job]:
+class Claim[J: BackgroundJob]:
     """A worker's claim on a job: the job row as it was claimed, and the claim token."""
 
     job: J
@@ -106,7 +106,7 @@ class Claim[J: Job]:
             progress_words=f"{cause} The job will be retried automatically",
         )
 
-    def _end(self, state: Job.State, now: datetime.datetime | None, values: dict[str, Any]) -> bool:
+    def _end(self, state: State, now: datetime.datetime | None, values: dict[str, Any]) -> bool:
         ended = {
             "state": state,
             "claim": "",
@@ -137,7 +137,7 @@ class Progress:
         self.next_at = monotonic() + PROGRESS_S
 
 
-def refresh_interval(waiting: Iterable[Job | None]) -> str:
+def refresh_interval(waiting: Iterable[BackgroundJob | None]) -> str:
     """Return how often a page should poll for the jobs in ``waiting``, as an htmx interval.
 
     This is "150ms" while an unfinished job was requested only recently, and "2s" otherwise.
@@ -154,7 +154,7 @@ def lease() -> datetime.timedelta:
     return datetime.timedelta(seconds=settings.DOCUMENT_LEASE_SECONDS)
 
 
-def claim_next[J: Job](model: type[J]) -> Claim[J] | None:
+def claim_next[J: BackgroundJob](model: type[J]) -> Claim[J] | None:
     """Claim the oldest requested job that is waiting, or return None if there is none."""
     waiting = model.requested().filter(state=State.WAITING).order_by("asked_at", "pk")
     while waiting.exists():  # An idle worker asks ten times a second, and this query is cheap.
@@ -164,7 +164,7 @@ def claim_next[J: Job](model: type[J]) -> Claim[J] | None:
     return None
 
 
-def claim_job[J: Job](job: J, *, now: datetime.datetime | None = None) -> Claim[J] | None:
+def claim_job[J: BackgroundJob](job: J, *, now: datetime.datetime | None = None) -> Claim[J] | None:
     """Claim a waiting job, or return None if another worker claimed it first."""
     now = now or timezone.now()
     token = secrets.token_hex(16)
@@ -185,7 +185,7 @@ def claim_job[J: Job](job: J, *, now: datetime.datetime | None = None) -> Claim[
     return Claim(job, token)
 
 
-def reclaim_expired(model: type[Job], *, now: datetime.datetime | None = None) -> int:
+def reclaim_expired(model: type[BackgroundJob], *, now: datetime.datetime | None = None) -> int:
     """Requeue jobs whose lease has expired, and return their count.
 
     A job that has used up its attempts fails permanently instead.
@@ -204,7 +204,7 @@ def reclaim_expired(model: type[Job], *, now: datetime.datetime | None = None) -
     return count
 
 
-def run_job[J: Job](claim: Claim[J], work: Callable[[Claim[J]], None]) -> str:
+def run_job[J: BackgroundJob](claim: Claim[J], work: Callable[[Claim[J]], None]) -> str:
     """Run a claimed job while a thread extends its lease, and return the outcome.
 
     The outcome is "done", "failed", "lost" or "postponed". ``work`` must end with ``claim.finish``

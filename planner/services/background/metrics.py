@@ -6,10 +6,17 @@ from collections.abc import Iterator
 from django.db.models import Count, Min
 from django.utils import timezone
 
-from planner.models import Export, Job, OfferDocument, OutgoingEmail, VmImportJob, WebhookDelivery
-from planner.services.background.jobs import live_workers
+from planner.models import (
+    BackgroundJob,
+    Export,
+    OfferDocument,
+    OutgoingEmail,
+    VmImportJob,
+    WebhookDelivery,
+)
+from planner.services.background.jobs import State, live_workers
 
-JOBS: dict[str, type[Job]] = {
+JOBS: dict[str, type[BackgroundJob]] = {
     "build_plan": Export,
     "proposal": OfferDocument,
     "vm_import": VmImportJob,
@@ -30,13 +37,13 @@ def _lines() -> Iterator[str]:
     failed = {}
     for kind, model in JOBS.items():
         rows = model.requested()
-        unfinished = rows.filter(state__in=(Job.State.WAITING, Job.State.RUNNING)).aggregate(
+        unfinished = rows.filter(state__in=(State.WAITING, State.RUNNING)).aggregate(
             count=Count("pk"), first=Min("asked_at")
         )
         waiting[kind] = unfinished["count"]
         waiting_since = unfinished["first"] or now
         oldest[kind] = round((now - waiting_since).total_seconds())
-        failed[kind] = rows.filter(state=Job.State.FAILED, ended_at__gt=now - RECENT).count()
+        failed[kind] = rows.filter(state=State.FAILED, ended_at__gt=now - RECENT).count()
     yield from _gauge_by_kind(
         "jobs_unfinished", "Number of queued or running background jobs.", waiting
     )

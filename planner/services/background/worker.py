@@ -16,9 +16,9 @@ from django.db import DatabaseError, close_old_connections, connection
 from django.db.migrations.executor import MigrationExecutor
 
 from planner.models import (
+    BackgroundJob,
     ClusterReport,
     Export,
-    Job,
     OfferDocument,
     Plan as PlanRow,
     VmImportJob,
@@ -39,7 +39,7 @@ from planner.services.workload import vm_uploads
 log = logging.getLogger(__name__)
 
 # The handler for each job model, in order of priority.
-JOBS: dict[type[Job], Callable[[Claim[Any]], None]] = {
+JOBS: dict[type[BackgroundJob], Callable[[Claim[Any]], None]] = {
     VmImportJob: vm_uploads.read_vms,
     ClusterReport: cluster_reports.compare_report,
     OfferDocument: kinds.make_document,
@@ -185,7 +185,7 @@ def work_once() -> bool:
 def is_needed() -> bool:
     """Return whether a user is waiting for a queued job. Webhook deliveries do not count."""
     return any(
-        model.requested().filter(state=Job.State.WAITING).exists()
+        model.requested().filter(state=BackgroundJob.State.WAITING).exists()
         for model in JOBS
         if model is not WebhookDelivery
     )

@@ -13,7 +13,15 @@ from typing import Any
 from django.db.models import Manager, QuerySet
 from django.utils import timezone
 
-from planner.models import Document, Export, Job, Offer, OfferDocument, Plan as PlanRow, User
+from planner.models import (
+    BackgroundJob,
+    Document,
+    Export,
+    Offer,
+    OfferDocument,
+    Plan as PlanRow,
+    User,
+)
 from planner.services.background import jobs
 from planner.services.background.jobs import Claim, LostClaimError
 from planner.services.documents import exports, production
@@ -57,7 +65,7 @@ def _prepare(documents: Manager[Any], by: User, values: dict[str, Any]) -> None:
 
 
 def print_next(
-    work_by_model: Mapping[type[Job], Callable[[Claim[Any]], None]],
+    work_by_model: Mapping[type[BackgroundJob], Callable[[Claim[Any]], None]],
     is_worker_needed: Callable[[], bool],
 ) -> bool:
     """Pre-render one document that nobody has requested yet, and return False if there is none.

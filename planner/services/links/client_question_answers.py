@@ -1,8 +1,8 @@
 """Answers to client questions, which an editor reviews before they change the plan.
 
-An answer is stored in the row of its ``Question``. It gives the value of one ``field`` for the plan
-objects whose paths are in ``places``, such as ``nodes/HV01``. A free-text question has no places.
-The row's ``edition`` increases whenever the answer changes.
+An answer is stored in the row of its ``ClientQuestion``. It gives the value of one ``field`` for
+the plan objects whose paths are in ``places``, such as ``nodes/HV01``. A free-text question has no
+places. The row's ``edition`` increases whenever the answer changes.
 """
 
 from collections import defaultdict
@@ -20,7 +20,7 @@ from planner.engine.core.structure import field_annotations
 from planner.engine.core.text.formatting import pluralize, value_text
 from planner.engine.core.text.labels import label
 from planner.engine.core.text.subject_labels import field_at
-from planner.models import Plan as PlanRow, Question, QuestionLink, User
+from planner.models import ClientQuestion, Plan as PlanRow, QuestionLink, User
 from planner.services.clients.client_change import since_client_change
 from planner.services.dates import date_text
 from planner.services.links.sharing import record_link_event
@@ -32,15 +32,17 @@ class ChangedAnswerError(Exception):
     """Raised when an answer has changed or been reviewed since it was shown to the editor."""
 
 
-def pending_answers(row: PlanRow) -> QuerySet[Question]:
+def pending_answers(row: PlanRow) -> QuerySet[ClientQuestion]:
     """Return the current client's answers that are waiting for review."""
-    answers = Question.objects.filter(link__plan=row, answered_at__isnull=False, decided_at=None)
+    answers = ClientQuestion.objects.filter(
+        link__plan=row, answered_at__isnull=False, decided_at=None
+    )
     return since_client_change(answers.select_related("link"), row)
 
 
-def reviewed_answers(row: PlanRow) -> QuerySet[Question]:
+def reviewed_answers(row: PlanRow) -> QuerySet[ClientQuestion]:
     """Return the current client's reviewed answers, most recently reviewed first."""
-    answers = Question.objects.filter(link__plan=row, decided_at__isnull=False)
+    answers = ClientQuestion.objects.filter(link__plan=row, decided_at__isnull=False)
     answers = answers.select_related("link", "decided_by")
     answers = answers.order_by("-decided_at", "link", "position")
     return since_client_change(answers, row)
@@ -53,7 +55,7 @@ def save_reviewed(
     plan: Plan,
     version: int,
     by: User,
-    answers: Sequence[Question],
+    answers: Sequence[ClientQuestion],
     choices: ConflictChoices | None = None,
 ) -> SavedAnswers:
     """Save a plan with the client answers that an editor chose, and mark the answers reviewed.
@@ -83,7 +85,7 @@ def save_reviewed(
 
 
 def _mark_reviewed(
-    link: QuestionLink, answers: Sequence[Question], saved: SavedAnswers, by: User
+    link: QuestionLink, answers: Sequence[ClientQuestion], saved: SavedAnswers, by: User
 ) -> None:
     ids_by_outcome: dict[str, list[int]] = defaultdict(list)
     for answer in answers:
@@ -95,7 +97,7 @@ def _mark_reviewed(
         else:
             ids_by_outcome["declined"].append(answer.pk)
     for outcome, ids in ids_by_outcome.items():
-        Question.objects.filter(pk__in=ids).update(
+        ClientQuestion.objects.filter(pk__in=ids).update(
             decided_at=timezone.now(),
             decided_by=by,
             revision=saved.own.row.version if outcome == "accepted" else None,
@@ -104,7 +106,7 @@ def _mark_reviewed(
         record_link_event(link, outcome, event_text, by=by)
 
 
-def _is_answer_in_plan(plan: Plan, answer: Question) -> bool:
+def _is_answer_in_plan(plan: Plan, answer: ClientQuestion) -> bool:
     if not answer.places:
         return note_text(answer, str(answer.value)) in (plan.notes or "")
     parts = [find_part(plan, place) for place in answer.places]
@@ -112,20 +114,20 @@ def _is_answer_in_plan(plan: Plan, answer: Question) -> bool:
     return bool(values) and all(value == answer.value for value in values)
 
 
-def _reopen_question(answer: Question) -> Question:
+def _reopen_question(answer: ClientQuestion) -> ClientQuestion:
     """Clear a client's answer so that the question can be answered again.
 
-    The previous answer is preserved in a new ``Question`` row, which is returned.
+    The previous answer is preserved in a new ``ClientQuestion`` row, which is returned.
     """
     blank_answer = {"unsure": False, "note": "", "answered_at": None}
-    Question.objects.filter(pk=answer.pk).update(**blank_answer, edition=F("edition") + 1)
+    ClientQuestion.objects.filter(pk=answer.pk).update(**blank_answer, edition=F("edition") + 1)
     archived_answer = copy(answer)
     archived_answer.pk = None
     archived_answer.save(force_insert=True)
     return archived_answer
 
 
-def note_text(answer: Question, text: str) -> str:
+def note_text(answer: ClientQuestion, text: str) -> str:
     """Format a client's answer to a free-text question as an entry for the plan's notes.
 
     The entry consists of the question, the answer ``text``, and who answered on which date.
@@ -133,13 +135,13 @@ def note_text(answer: Question, text: str) -> str:
     return f"{answer.words}\n{text} ({format_answer_author(answer)})"
 
 
-def format_answer_author(answer: Question) -> str:
+def format_answer_author(answer: ClientQuestion) -> str:
     """Return who answered a question and on which date, as display text."""
     author = ", ".join(filter(None, (answer.link.label, answer.answered_by)))
     return f"{author}, {date_text(answer.answered_at)}" if answer.answered_at else author
 
 
-def answer_text(answer: Question) -> str:
+def answer_text(answer: ClientQuestion) -> str:
     text = str(answer.value or "")
     if answer.places and answer.value is not None:
         kind = class_at(answer.places[0], answer.field)
@@ -161,7 +163,7 @@ def class_at(place: str, field: str) -> type:
     return Plan if name == "Plan" else getattr(schema, name)
 
 
-def value_label(question: Question) -> str:
+def value_label(question: ClientQuestion) -> str:
     """Return the label of the field that a question asks for, or a free-text question's text."""
     if not question.places:
         return question.words

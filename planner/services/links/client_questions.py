@@ -18,7 +18,7 @@ from planner.engine.core.paths import find_part
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.guessed_hardware import guessed_places
 from planner.engine.core.text.formatting import pluralize
-from planner.models import Plan as PlanRow, Question, QuestionLink, User
+from planner.models import ClientQuestion, Plan as PlanRow, QuestionLink, User
 from planner.services.background import mail, webhooks
 from planner.services.dates import date_text
 from planner.services.links.sharing import record_link_event, save_link
@@ -62,7 +62,7 @@ def create_question_link(
     owner: str,
     label: str,
     days: int,
-    questions: Sequence[Question],
+    questions: Sequence[ClientQuestion],
     password: str = "",
 ) -> tuple[QuestionLink, str]:
     """Create a link on which a client can answer ``questions``, and return (link, token).
@@ -75,7 +75,7 @@ def create_question_link(
     for index, question in enumerate(questions):
         question.link = link
         question.position = index
-    Question.objects.bulk_create(questions)
+    ClientQuestion.objects.bulk_create(questions)
     count = pluralize(len(questions), "question")
     event_text = f"sent {count} to “{label}” (link valid until {date_text(link.expires_at)})"
     record_link_event(link, "asked", event_text, by=by)
@@ -95,7 +95,7 @@ def mail_question_link(*, link: QuestionLink, to: str, address: str, by: User) -
     record_link_event(link, "sent", f"sent the link \u201c{link}\u201d to {to}", by=by)
 
 
-def value_key(question: Question) -> str:
+def value_key(question: ClientQuestion) -> str:
     """Return the name of the form field in which a client question is answered.
 
     The name is based on the question's ID or, for an unsaved question, on a hash of the plan field
@@ -114,7 +114,7 @@ def link_by_token(token: str) -> QuestionLink | None:
     return links.select_related("plan__team", "made_by").first()
 
 
-def open_questions(link: QuestionLink) -> list[Question]:
+def open_questions(link: QuestionLink) -> list[ClientQuestion]:
     """Return the questions to show on a link's page.
 
     Reviewed questions, and unanswered questions whose value is already set in the plan, are left
@@ -125,7 +125,7 @@ def open_questions(link: QuestionLink) -> list[Question]:
     return [question for question in questions if question.answered_at or is_open(question, plan)]
 
 
-def is_open(question: Question, plan: Plan) -> bool:
+def is_open(question: ClientQuestion, plan: Plan) -> bool:
     """Return whether a client question still needs an answer.
 
     A free-text question always does. Any other question does while the plan lacks the value that it

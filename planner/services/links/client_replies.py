@@ -164,7 +164,7 @@ def _notify(reply: ClientReply, page: str) -> None:
     """Email the link's creator and the release's publisher, if they still have access."""
     plan = reply.link.plan
     release = reply.release
-    user_ids = [user_id for user_id in (reply.link.made_by_id, release.issued_by_id) if user_id]
+    user_ids = [user_id for user_id in (reply.link.made_by_id, release.released_by_id) if user_id]
     people = plan_readers(plan).filter(pk__in=user_ids)
     if release.has_prices:
         people = people.filter(memberships__team=plan.team_id)

@@ -52,7 +52,7 @@ def previously_viewed_proposal(
         plan_code=link.plan.code,
         kind=f"{link.subject}.viewed",
         detail__link=link.pk,
-        at__lt=release.issued_at,
+        at__lt=release.released_at,
     )
     viewed_at = visits.order_by("-at").values_list("at", flat=True).first()
     if viewed_at is None:
@@ -78,7 +78,7 @@ def count_view(link: PublicLink) -> None:
     if last_viewed_at is None or timezone.localdate(last_viewed_at) < timezone.localdate(now):
         record_link_event(link, "viewed", f"{event_text} that day")
     elif isinstance(link, ShareLink) and link.shows == ShareLink.Shows.PROPOSAL:
-        newest = proposals_of(link.plan).filter(issued_at__gt=last_viewed_at).first()
+        newest = proposals_of(link.plan).filter(released_at__gt=last_viewed_at).first()
         if newest:
             event_text += f" since {str(newest).lower()} of the proposal was published"
             record_link_event(link, "viewed", event_text)

@@ -56,7 +56,7 @@ def ensure_client_link(*, release: Release, by: User) -> ShareLink:
 
 def proposals_of(row: PlanRow) -> QuerySet[Release]:
     """Return a plan's released proposals for its current client, newest first."""
-    return since_client_change(row.releases.with_prices().order_by("-issued_at"), row)
+    return since_client_change(row.releases.with_prices().order_by("-released_at"), row)
 
 
 def versions_of(row: PlanRow) -> Versions:
@@ -76,7 +76,7 @@ def proposal_for_link(link: ShareLink, as_of: datetime.datetime | None = None) -
     if as_of is None:
         relevant = proposals.filter(Q(withdrawn_at=None) | Q(order__isnull=False))
         return versions_of(link.plan).latest or relevant.first() or proposals.first()
-    proposals = proposals.filter(issued_at__lte=as_of)
+    proposals = proposals.filter(released_at__lte=as_of)
     return (
         proposals.filter(Q(withdrawn_at=None) | Q(withdrawn_at__gt=as_of)).first()
         or proposals.first()

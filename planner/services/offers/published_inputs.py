@@ -51,7 +51,7 @@ def published_inputs(version: Release) -> PublishedInputs | None:
         for row, plan in plans.items():
             later = later_plans.get(row) or row.document
             plans[row] = replace(plan, work=_with_days_of(plan.work, later.work))
-    issued_on = timezone.localdate(version.issued_at).isoformat()  # The oldest versions lack it.
+    issued_on = timezone.localdate(version.released_at).isoformat()  # The oldest versions lack it.
     info = DocumentInfo(**{"made_on": issued_on} | version.frozen)
     dates = {name: getattr(told, name) for name in DATE_FIELDS}
     return PublishedInputs(entered, dates, plans, replace(info, stamp=None, revised=None))

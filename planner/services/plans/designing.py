@@ -34,7 +34,7 @@ def is_committed(row: PlanRow) -> bool:
         return True
     plan_or_proposal = Q(plan=row) | Q(plan=row.proposal_plan, offer__isnull=False)
     since = row.client_since_at or row.created_at
-    published = Release.objects.filter(plan_or_proposal, withdrawn_at=None, issued_at__gte=since)
+    published = Release.objects.filter(plan_or_proposal, withdrawn_at=None, released_at__gte=since)
     return published.exists() or row.step_records.exists()
 
 

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from planner.engine.documents.open_questions import OpenQuestion
 from planner.engine.documents.open_questions.texts import Owner
-from planner.models import Question
+from planner.models import ClientQuestion
 from planner.web.parts.findings.fix_links import PlanLinks
 from planner.web.parts.findings.question_list import FormTopic, form_topics
 from planner.web.parts.plan_access import OpenedPlan
@@ -16,7 +16,7 @@ class LinkChoice(NamedTuple):
 
     slug: str
     title: str
-    values: list[Question]
+    values: list[ClientQuestion]
     owners: tuple[Owner | None, ...]
     sent_to: str = ""
     is_open_question: bool = True
@@ -30,7 +30,7 @@ class LinkChoice(NamedTuple):
 
 
 def link_choices(opened: OpenedPlan) -> list[LinkChoice]:
-    sent = Question.objects.filter(link__in=opened.row.question_links.open(), decided_at=None)
+    sent = ClientQuestion.objects.filter(link__in=opened.row.question_links.open(), decided_at=None)
     recipients = {_identity(value): value.link.label for value in sent.select_related("link")}
     choices = []
     for choice in _choices(opened):
@@ -39,7 +39,7 @@ def link_choices(opened: OpenedPlan) -> list[LinkChoice]:
     return choices
 
 
-def _identity(value: Question) -> tuple[str, ...]:
+def _identity(value: ClientQuestion) -> tuple[str, ...]:
     return value.words, value.field, *value.places[:1]
 
 
@@ -68,7 +68,7 @@ def _choices(opened: OpenedPlan) -> Iterator[LinkChoice]:
         )
 
 
-def _unset_values(topic: FormTopic) -> list[Question]:
+def _unset_values(topic: FormTopic) -> list[ClientQuestion]:
     return [value for value in topic.values if value.value is None]
 
 
@@ -76,4 +76,4 @@ def _as_free_text(question: OpenQuestion) -> LinkChoice:
     """Ask in words, because a link hides any field that has a value, even an invented one."""
     words = question.text if question.guess else f"{question.text} {question.details}"
     owners = (Owner.CLIENT,) if question.guess or not question.missing else ()
-    return LinkChoice(f"text-{question.key}", question.text, [Question(words=words)], owners)
+    return LinkChoice(f"text-{question.key}", question.text, [ClientQuestion(words=words)], owners)

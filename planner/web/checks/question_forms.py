@@ -1,6 +1,6 @@
 """Forms for answering an open question and for sending questions to someone by link.
 
-A ``FormTopic`` asks for one or more values. Each value is an instance of the ``Question``
+A ``FormTopic`` asks for one or more values. Each value is an instance of the ``ClientQuestion``
 model, which names a field and the paths of the objects (``places``) that one answer applies to. It
 has a primary key only if it was sent by link. A custom question is free text and has no places.
 """
@@ -24,7 +24,7 @@ from planner.engine.core.text.labels import field_info
 from planner.engine.core.text.subject_labels import field_at
 from planner.engine.designer.questions.name_texts import read_unit
 from planner.engine.schema.field_info import FieldInfo
-from planner.models import Question
+from planner.models import ClientQuestion
 from planner.services.links.client_question_answers import answer_text, class_at, note_text
 from planner.services.links.client_questions import MAX_VALUES, Answer, value_key
 from planner.web.checks.question_choices import LinkChoice
@@ -195,7 +195,7 @@ def _with_note(plan: Plan, note: str) -> Plan:
     return replace(plan, notes="\n\n".join(paragraphs) or None)
 
 
-def _value_field(value: Question, plan: Plan | None) -> forms.Field:
+def _value_field(value: ClientQuestion, plan: Plan | None) -> forms.Field:
     """Build the form field for one missing plan value.
 
     Without ``plan``, a reference to a plan object is typed as text rather than selected.
@@ -221,7 +221,7 @@ def _value_field(value: Question, plan: Plan | None) -> forms.Field:
     return wizard_field(part_class, value.field, original, plan)
 
 
-def _values_in_plan(plan: Plan, value: Question) -> set[Any]:
+def _values_in_plan(plan: Plan, value: ClientQuestion) -> set[Any]:
     """Return the distinct values that the plan has in the places asked about, except guesses."""
     guessed_paths = guessed_places(plan)
     plan_values = set()
@@ -359,10 +359,10 @@ class QuestionLinkForm(PublicLinkForm):
         return values
 
     @property
-    def chosen(self) -> list[Question]:
+    def chosen(self) -> list[ClientQuestion]:
         """Return the missing values of the selected questions, then the free-text questions."""
         missing_values = []
         for slug in self.cleaned_data["picked"]:
             missing_values += self.values_by_slug[slug]
-        custom_questions = [Question(words=text) for text in self.cleaned_data["own"]]
+        custom_questions = [ClientQuestion(words=text) for text in self.cleaned_data["own"]]
         return missing_values + custom_questions

@@ -35,7 +35,8 @@ class ShareLinkForm(PublicLinkForm):
     """Form for creating a share link, which selects the release or revision and what to show.
 
     ``shows`` is how much of the plan the link reveals. ``shown`` is which version: one of the three
-    constants above, a release ("issue-2"), a released proposal ("proposal-2") or a revision ("14").
+    constants above, a release ("version-2"), a released proposal ("proposal-2") or a revision
+    ("14").
     """
 
     field_order = ("label", "shows", "shown", "days", "password")
@@ -60,7 +61,7 @@ class ShareLinkForm(PublicLinkForm):
         row = self.row = opened.row
         all_releases = row.releases.without_prices().select_related("revision")
         releases = since_client_change(all_releases, row)
-        self.releases = {f"issue-{release.number}": release for release in releases[:MAX_CHOICES]}
+        self.releases = {f"version-{release.number}": release for release in releases[:MAX_CHOICES]}
         may_share_prices = Action.SHARE in opened.team_may
         proposals = proposals_of(row.proposal_plan)[:MAX_CHOICES] if may_share_prices else []
         self.proposals = {f"proposal-{proposal.number}": proposal for proposal in proposals}

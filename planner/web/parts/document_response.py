@@ -35,7 +35,7 @@ def document_name(row: PlanRow, export: Export | OfferDocument) -> str:
         edition = "released" if export.kind == RELEASE else "draft"
         return f"{file_title(row.proposal_plan)}-{edition}-{export.revision}.{kind.ending}"
     if export.release is not None:
-        edition = f"issue-{export.release.number}"
+        edition = f"version-{export.release.number}"
     elif export.since is not None:
         edition = f"{export.since}-to-{export.revision}"
     else:

@@ -64,7 +64,7 @@ def _releases(opened: OpenedPlan) -> Iterator[JobEvent]:
         if release.has_prices:
             kind, route, text = "proposal", "plan-proposal-send", "Published"
         url = reverse(route, args=[opened.row.code])
-        yield JobEvent(kind, release.issued_at, release.issued_by, release.title, text, url)
+        yield JobEvent(kind, release.released_at, release.released_by, release.title, text, url)
         if release.withdrawn_at:
             yield JobEvent(
                 kind, release.withdrawn_at, release.withdrawn_by, release.title, "Withdrawn", url

@@ -486,7 +486,7 @@ def test_acceptance_marks_only_the_drafts_of_the_option_that_was_not_chosen(web,
     published = exports.request_document(
         row=rejected, by=alice, options=exports.ExportOptions(release=version)
     )
-    assert document_name(rejected, published) == "harbour-issue-1.pdf"
+    assert document_name(rejected, published) == "harbour-version-1.pdf"
 
 
 def test_kit_and_word_file_of_option_that_was_not_chosen_carry_the_warning(web, team, alice):

@@ -10,7 +10,7 @@ from planner.engine.core.running.stored_baseline import starts_from
 from planner.engine.designer.changes import planned_changes
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
-from planner.models import Guest, Question
+from planner.models import ClientQuestion, Guest
 from planner.services.links import client_questions
 from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
@@ -138,7 +138,7 @@ def test_stale_answer_does_not_replace_a_newer_one(web, option):
 
 
 def test_reviewed_answer_from_a_link_corrects_today(web, alice, option):
-    question = Question(places=["directory"], field="dns_servers")
+    question = ClientQuestion(places=["directory"], field="dns_servers")
     link, _ = client_questions.create_question_link(
         row=option, by=alice, owner="client", label="Client", days=7, questions=[question]
     )

@@ -287,5 +287,5 @@ def test_unanswered_question_keeps_project_in_discussion_after_a_new_version(
         "Reply to Karen Alder (CFO)",
     )
     status = current_status(complete)
-    assert status.dates["asked"] == second.issued_at
+    assert status.dates["asked"] == second.released_at
     assert status.since == ClientReply.objects.get().at

@@ -1,6 +1,6 @@
 """The wizard's questions. Answers are written to a plan in the order of their declaration.
 
-``Question`` explains the options of a declaration.
+``WizardQuestion`` explains the options of a declaration.
 """
 
 from collections.abc import Mapping
@@ -56,7 +56,12 @@ from planner.engine.designer.questions.cards import (
     with_cards,
     with_node_cards,
 )
-from planner.engine.designer.questions.question import Question, Turn, question, values_in_scope
+from planner.engine.designer.questions.question import (
+    Turn,
+    WizardQuestion,
+    question,
+    values_in_scope,
+)
 from planner.engine.designer.questions.software import check_software, parse_software, with_software
 from planner.engine.designer.questions.volumes import VolumeRow, entered_volumes, with_volumes
 from planner.engine.designer.stages.capacity import DRIVES, USABLE, VM_VOLUMES
@@ -709,7 +714,7 @@ class Answers:
         return bool(getattr(self, name) != getattr(EMPTY, name))
 
 
-QUESTIONS: Mapping[str, Question] = {
+QUESTIONS: Mapping[str, WizardQuestion] = {
     answer.name: answer.metadata["question"] for answer in fields(Answers) if answer.metadata
 }
 EMPTY = Answers()

@@ -51,7 +51,7 @@ class Turn(Enum):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Question:
+class WizardQuestion:
     """How an answer gets into a plan and out of it again.
 
     ``question("nodes/*/vendor")`` is a complete declaration: it reads the nodes' vendor, writes the
@@ -177,4 +177,4 @@ def _is_in_scope(plan: Plan, names: Names) -> bool:
 
 def question(*patterns: str, empty: Any = None, **options: Any) -> Any:
     """Declare a field of ``Answers``, whose value is ``empty`` until it is entered."""
-    return field(default=empty, metadata={"question": Question(patterns=patterns, **options)})
+    return field(default=empty, metadata={"question": WizardQuestion(patterns=patterns, **options)})

@@ -10,7 +10,7 @@ from planner.engine.rules import Finding, Level, Report, Rule
 from planner.engine.rules.report import PROBLEM_LEVELS
 from planner.web.parts.findings.findings import FoldedFindings, fold_findings
 from planner.web.parts.findings.fix_links import PlanLinks
-from planner.web.parts.findings.open_questions import Question, questions_of
+from planner.web.parts.findings.open_questions import UnsetField, questions_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,8 +35,8 @@ class ChangePreview:
     resolved: list[FoldedFindings]  # findings that the change resolves
     introduced: list[FoldedFindings]  # findings that it introduces
     changed: list[LevelChange]
-    answered: list[Question]
-    new_questions: list[Question]  # questions that it raises
+    answered: list[UnsetField]
+    new_questions: list[UnsetField]  # questions that it raises
 
     @property
     def levels(self) -> list[tuple[str, int, int]]:
@@ -91,7 +91,7 @@ def _count_level_changes(pairs: Sequence[tuple[Finding, Finding]]) -> list[Level
     ]
 
 
-def _only_in(questions: list[Question], others: list[Question]) -> list[Question]:
+def _only_in(questions: list[UnsetField], others: list[UnsetField]) -> list[UnsetField]:
     other_keys = {(question.section.slug, question.label) for question in others}
     return [
         question

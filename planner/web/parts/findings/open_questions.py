@@ -42,7 +42,7 @@ class QuestionPlace:
 
 
 @dataclass(slots=True)
-class Question:
+class UnsetField:
     """An open question: one unset field, with all the objects that lack it.
 
     ``grave`` means that the value may change the verdict, because a rule that needs it could block
@@ -89,13 +89,13 @@ class Question:
         return self.places[0]
 
 
-def questions_of(findings: Iterable[Finding], links: PlanLinks) -> list[Question]:
+def questions_of(findings: Iterable[Finding], links: PlanLinks) -> list[UnsetField]:
     """Group the findings that report a missing value into one open question per field.
 
     Questions that may affect the verdict come first. A field of a node and a field of a VM are
     separate questions, even if they have the same label.
     """
-    questions: dict[Key, Question] = {}
+    questions: dict[Key, UnsetField] = {}
     listed_places: set[tuple[Key, str]] = set()
     for finding in findings:
         if finding.missing is None:
@@ -105,7 +105,7 @@ def questions_of(findings: Iterable[Finding], links: PlanLinks) -> list[Question
             section_slug, class_name, field_name = key
             section = BY_SLUG[section_slug]
             rank = _rank(section, finding.subject, class_name, field_name)
-            questions[key] = Question(label(class_name, field_name), section, rank)
+            questions[key] = UnsetField(label(class_name, field_name), section, rank)
         question = questions[key]
         question.grave = question.grave or finding.rule.worst in GRAVE
         question.findings.append(finding)

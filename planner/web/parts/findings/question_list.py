@@ -16,7 +16,7 @@ from planner.engine.documents.open_questions import OpenQuestion
 from planner.engine.documents.open_questions.array_support import support_places
 from planner.engine.documents.open_questions.texts import TEXTS, QuestionText, question_text
 from planner.engine.rules import Finding, Rule
-from planner.models import Question
+from planner.models import ClientQuestion
 from planner.services.links.client_question_answers import class_at, format_answer_author
 from planner.services.links.client_questions import MAX_VALUES
 from planner.web.parts.findings.fix_links import PlanLinks
@@ -41,15 +41,15 @@ HARDWARE: dict[type, str] = {  # slug of the model question for each hardware cl
 class FormTopic:
     """What one form asks for: one or more missing plan ``values``.
 
-    Each value is a ``Question`` model instance, which is stored in the database only if it belongs
-    to a question link. If an entire list of the plan is missing, ``lists`` holds its label and a
-    link to the page where it is edited. ``hardware`` holds the identical devices if the question is
-    about a hardware model. ``findings`` report the values that rules need.
+    Each value is a ``ClientQuestion`` model instance, which is stored in the database only if it
+    belongs to a question link. If an entire list of the plan is missing, ``lists`` holds its label
+    and a link to the page where it is edited. ``hardware`` holds the identical devices if the
+    question is about a hardware model. ``findings`` report the values that rules need.
     """
 
     slug: str
     text: QuestionText
-    values: tuple[Question, ...] = ()
+    values: tuple[ClientQuestion, ...] = ()
     lists: tuple[tuple[str, QuestionPlace], ...] = ()
     hardware: LikeParts | None = None
     findings: tuple[Finding, ...] = ()
@@ -96,7 +96,7 @@ class FormTopic:
         return " ".join(f"{value.pk}-{value.edition}" for value in self.values if value.pk)
 
 
-def questions_to_review(answers: Iterable[Question]) -> Iterator[FormTopic]:
+def questions_to_review(answers: Iterable[ClientQuestion]) -> Iterator[FormTopic]:
     """Group the answers received through question links into questions to review.
 
     Each link's answers are grouped separately, because two people may answer the same question.
@@ -107,7 +107,10 @@ def questions_to_review(answers: Iterable[Question]) -> Iterator[FormTopic]:
 
 
 def form_topics(
-    plan: Plan, findings: Iterable[Finding], links: PlanLinks, answers: Iterable[Question] = ()
+    plan: Plan,
+    findings: Iterable[Finding],
+    links: PlanLinks,
+    answers: Iterable[ClientQuestion] = (),
 ) -> list[FormTopic]:
     """Return the forms for missing values that rules need, and for serials and rack positions.
 
@@ -175,7 +178,7 @@ class _Gaps:
                 if getattr(node, field) is None:
                     self.values.setdefault((subject, field), [subject])
 
-    def questions(self, answers: Iterable[Question]) -> Iterator[FormTopic]:
+    def questions(self, answers: Iterable[ClientQuestion]) -> Iterator[FormTopic]:
         """Yield the questions. A missing list joins the values of the same question, if any."""
         remaining_lists = dict(self.lists_by_slug)
         for question in group_into_questions(self._unanswered_values(answers)):
@@ -189,12 +192,12 @@ class _Gaps:
             yield FormTopic(slug, TEXTS[slug], lists=tuple(lists), findings=findings)
         yield from _model_questions(self.plan, self.findings_by_device)
 
-    def _unanswered_values(self, answers: Iterable[Question]) -> Iterator[Question]:
+    def _unanswered_values(self, answers: Iterable[ClientQuestion]) -> Iterator[ClientQuestion]:
         answered = {(place, answer.field) for answer in answers for place in answer.places}
         for (_, field), subjects in self.values.items():
             places = [place for place in dict.fromkeys(subjects) if (place, field) not in answered]
             if places:
-                yield Question(places=places, field=field)
+                yield ClientQuestion(places=places, field=field)
 
 
 def _model_questions(
@@ -209,13 +212,13 @@ def _model_questions(
             yield replace(question, findings=tuple(findings))
 
 
-def group_into_questions(values: Iterable[Question]) -> list[FormTopic]:
+def group_into_questions(values: Iterable[ClientQuestion]) -> list[FormTopic]:
     """Group missing plan values into questions, so that related values are asked together.
 
     A free-text question from the user is never grouped with others. Each question holds at most
     ``MAX_VALUES`` values. The rest are asked once those are answered.
     """
-    groups: dict[QuestionText, list[Question]] = {}
+    groups: dict[QuestionText, list[ClientQuestion]] = {}
     for value in values:
         text = QuestionText(f"own-{value.pk}", None, value.words)
         if value.places:
@@ -240,7 +243,7 @@ def hardware_questions(plan: Plan) -> Iterator[FormTopic]:
             ]
             distinct_values = {getattr(find_part(plan, place), field) for place in places}
             common = distinct_values.pop() if len(distinct_values) == 1 else None
-            values.append(Question(places=places, field=field, value=common))
+            values.append(ClientQuestion(places=places, field=field, value=common))
         number = f"-{counts[text.slug]}" if counts[text.slug] > 1 else ""
         yield FormTopic(f"{text.slug}{number}", text, tuple(values), hardware=devices)
 

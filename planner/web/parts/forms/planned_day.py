@@ -18,7 +18,8 @@ class PlannedDayField(DayField):
 def ask_about_day(form: forms.BaseForm, name: str, doubt: str) -> None:
     """Hold back a day that is possible but unlikely, until the user submits it a second time.
 
-    The form's template includes ``parts/_checked_day.html``, which posts the day that was asked about.
+    The form's template includes ``parts/_checked_day.html``, which posts the day that was asked
+    about.
     """
     day = str(form.cleaned_data[name])
     if doubt and form.data.get("checked_day") != day:

@@ -9,12 +9,12 @@ from planner.engine.core.text.formatting import join_names
 from planner.engine.rules.fixes import ChosenFix, Fix, apply_fixes
 from planner.services.plans.verdicts import Terms
 from planner.web.parts.findings.fix_links import PlanLinks
-from planner.web.parts.findings.open_questions import Question, questions_of
+from planner.web.parts.findings.open_questions import UnsetField, questions_of
 from planner.web.parts.grid.page_form import ExtraAction
 from planner.web.parts.grid.sections import PlanSection, Tab
 
 
-def with_recommendation(questions: Iterable[Question]) -> list[tuple[Question, Fix]]:
+def with_recommendation(questions: Iterable[UnsetField]) -> list[tuple[UnsetField, Fix]]:
     """Return a (question, fix) pair for each open question that exactly one fix can answer.
 
     If several fixes apply, the user has to choose, so the question is left out.
