@@ -161,8 +161,8 @@ def test_nested_html_in_message_is_flattened_to_plain_text():
     [
         TEXT.encode(),
         TEXT.encode("utf-16"),
-        TEXT.encode("utf-16-le"),
-        TEXT.encode("utf-16-be"),
+        f"\ufeff{TEXT}".encode("utf-16-le"),
+        f"\ufeff{TEXT}".encode("utf-16-be"),
         TEXT.replace("\r\n", "\n").encode(),
         re.sub(r'(class|id|name)="(\w+)"', r"\1=\2", TEXT).encode(),
         TEXT.replace("&#xD;&#xA;", "file:///C:/Reports/Validation%20Report.htm").encode(),
@@ -201,13 +201,12 @@ def test_report_is_decoded_with_declared_charset_or_utf_8(declared, encoding, ex
     assert found.messages[-1].text == expected
 
 
-def test_lone_surrogate_in_report_is_replaced():
-    line = '<div class="warn">A\\ud800B</div>'
-    text = with_lines("Validate Network Communication", line)
+def test_charset_that_browsers_do_not_know_is_ignored():
+    text = with_lines("Validate Network Communication", '<div class="warn">A\\ud800B</div>')
 
     report = read(text.replace("charset=utf-8", "charset=raw-unicode-escape"))
 
-    assert result(report, "Validate Network Communication").messages[-1].text == "A?B"
+    assert result(report, "Validate Network Communication").messages[-1].text == "A\\ud800B"
 
 
 def channel(**values):

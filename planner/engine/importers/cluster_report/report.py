@@ -243,10 +243,8 @@ def _mentions_format(data: bytes, format_name: str) -> bool:
 
 
 def _parse_json(data: bytes) -> dict[str, Any]:
-    """Decode the report's JSON from UTF-8, or from UTF-16 as saved by Notepad."""
-    encoding = "utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig"
     try:
-        content = json.loads(data.decode(encoding), parse_constant=lambda _: None)
+        content = json.loads(data, parse_constant=lambda _: None)
     except UnicodeDecodeError, RecursionError:
         raise NotAClusterReportError(OTHER_FILE) from None
     except json.JSONDecodeError as error:

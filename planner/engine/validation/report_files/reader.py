@@ -1,7 +1,7 @@
 """Read Test-Cluster reports from .htm, .mht or .xml files.
 
-The files are untrusted, so they are parsed in a subprocess with time and memory limits, using only
-the standard library. Nothing in a file is downloaded, executed or decompressed.
+The files are untrusted, so they are parsed in a subprocess with time and memory limits.
+Nothing in a file is downloaded, executed or decompressed.
 """
 
 import codecs
@@ -9,6 +9,8 @@ import json
 import re
 from email import message_from_bytes, policy
 from email.message import EmailMessage
+
+import webencodings
 
 from planner.engine import plan_json, sandbox
 from planner.engine.validation.report import ReportedOutcome, ValidationReport
@@ -28,15 +30,6 @@ IS_ARCHIVE = (
 
 PDF_START = b"%PDF-"
 ARCHIVE_STARTS = (b"PK\x03\x04", b"\x1f\x8b", b"7z\xbc\xaf", b"Rar!", b"MSCF")
-BYTE_ORDER_MARKS = (
-    (codecs.BOM_UTF8, "utf-8"),
-    (codecs.BOM_UTF32_LE, "utf-32-le"),
-    (codecs.BOM_UTF32_BE, "utf-32-be"),
-    (codecs.BOM_UTF16_LE, "utf-16-le"),
-    (codecs.BOM_UTF16_BE, "utf-16-be"),
-    (b"<\0", "utf-16-le"),
-    (b"\0<", "utf-16-be"),
-)
 DECLARED_CHARSET = re.compile(
     rb"""(?:charset|encoding)\s*=\s*["']?\s*([\w.:-]{2,40})""", re.IGNORECASE
 )
@@ -99,21 +92,13 @@ def decode_text(data: bytes, charset: str = "") -> str:
     Invalid characters are replaced rather than guessed. Test names are plain ASCII, and a wrong
     guess would look correct.
     """
-    for mark, encoding in BYTE_ORDER_MARKS:
-        if data.startswith(mark):
-            return data.decode(encoding, "replace").lstrip("\ufeff \t\r\n")
     declared = DECLARED_CHARSET.search(data[:4000])
-    encoding = charset or (declared[1].decode("ascii") if declared else "")
-    return data.decode(_safe_encoding(encoding), "replace").lstrip()
-
-
-def _safe_encoding(encoding: str) -> str:
-    """Return the codec name if ``encoding`` is a usable text encoding, or else UTF-8."""
-    try:
-        codec = codecs.lookup(encoding).name
-        return codec if b"<".decode(codec, "replace") == "<" else "utf-8"
-    except LookupError, UnicodeError:  # domain name codecs raise UnicodeError
-        return "utf-8"
+    label = charset or (declared[1].decode("ascii") if declared else "")
+    encoding = webencodings.lookup(label)
+    if encoding is None or encoding.name.startswith("utf-16"):  # UTF-16 has a byte order mark.
+        encoding = webencodings.UTF8
+    text: str = webencodings.decode(data, encoding)[0]
+    return text.lstrip()
 
 
 class NotAReportError(ValueError):

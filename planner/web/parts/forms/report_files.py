@@ -1,8 +1,9 @@
 """Tells an uploaded cluster report from a Test-Cluster report, and reads the latter."""
 
-from codecs import BOM_UTF8, BOM_UTF16_LE
 from pathlib import PurePath
 from typing import Any
+
+import webencodings
 
 from planner.engine.validation.report import ValidationReport
 from planner.engine.validation.report_files import reader
@@ -16,10 +17,10 @@ WRONG_ENDING = (
 
 
 def is_json(file: Any) -> bool:
-    """Return whether a file is named like JSON or begins like it, in UTF-8 or UTF-16."""
-    start = file.read(64).lstrip(BOM_UTF8 + BOM_UTF16_LE + b"\x00 \t\r\n")
+    """Return whether a file is named like JSON or begins like it."""
+    start, _ = webencodings.decode(file.read(64), "utf-8")
     file.seek(0)
-    return bool(file.name.lower().endswith(".json") or start.startswith(b"{"))
+    return bool(file.name.lower().endswith(".json") or start.lstrip().startswith("{"))
 
 
 def read_validation_file(file: Any) -> tuple[bytes, ValidationReport]:
