@@ -3,7 +3,7 @@ import zlib
 
 from django.db import migrations
 
-from planner.engine.core.text.client_names import same_client
+from planner.migrations._client_names import same_client
 
 WORDS = ("name", "contact", "reference", "title", "notes")
 

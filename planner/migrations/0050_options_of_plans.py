@@ -12,7 +12,7 @@ from itertools import chain
 import django.db.models.deletion
 from django.db import migrations, models
 
-from planner.engine.core.text.client_names import same_client
+from planner.migrations._client_names import same_client
 
 HARDWARE = {"Node": ("Nic", "Hba"), "StorageArray": ()}  # with what is inside
 

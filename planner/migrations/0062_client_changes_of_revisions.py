@@ -3,7 +3,7 @@ import zlib
 
 from django.db import migrations, models
 
-from planner.engine.core.text.client_names import same_client
+from planner.migrations._client_names import same_client
 
 
 def mark_client_changes(apps, schema_editor):

@@ -14,6 +14,7 @@ OLD_MODELS = {
 }
 OLD_FIELDS = {
     "Export": {"release_id": "issue_id", "branding": "look"},
+    "Release": {"released_at": "issued_at", "released_by_id": "issued_by_id"},
     "ShareLink": {"release_id": "issue_id"},
     "ClientReply": {"release_id": "issue_id"},
     "VmImportJob": {"vm_import_id": "intake_id"},

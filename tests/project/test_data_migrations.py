@@ -4,6 +4,7 @@ from contextlib import contextmanager
 
 import pytest
 from django.apps import apps
+from django.core.management import call_command
 from django.db import connection
 
 from planner.engine.documents.build_progress import ONCE, Task
@@ -142,7 +143,7 @@ def test_stored_plans_get_what_later_versions_store_and_renames_keep_every_row(l
             nics = old.get_model("planner", "Nic").objects
             assert nics.filter(name="Earlier").update(is_certified=False) == 1
         finally:
-            migrate(*latest)
+            call_command("migrate", verbosity=0)
 
     assert array_names == ["MSA01", "SAN"]
     assert [name for name, rows in before.items() if not rows] == []

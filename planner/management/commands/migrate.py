@@ -11,6 +11,7 @@ from django.db import connection
 from django.db.migrations import Migration
 from django.db.migrations.loader import MigrationLoader
 
+from planner.models import Plan as PlanRow
 from planner.services.backup.migration_history import unsquashed_executor
 
 SQUASHED = "0001_squashed_0088"
@@ -67,6 +68,9 @@ class Command(migrate.Command):
 
 def _complete_records() -> None:
     """Fill in what needs today's code, which a migration must not import."""
-    from planner.services.plans.wave_records import fill_earlier_records  # loads the rules
+    # These load the rules, which would slow down a command that only inspects the migrations.
+    from planner.services.plans.hardware_rebuilding import rebuild_hardware
+    from planner.services.plans.wave_records import fill_earlier_records
 
+    rebuild_hardware(PlanRow._base_manager.filter(has_outdated_hardware=True))
     fill_earlier_records()
