@@ -1,14 +1,14 @@
 """A list's hosts are recognized, and a row that may stand for several VMs gets a warning."""
 
 import re
-from pathlib import Path
 
 import pytest
 
 from tests.importers.test_vm_exports import read
+from tests.support.commands import ROOT
 from tests.support.workbooks import workbook
 
-COMMAND = Path(__file__).parents[2] / "templates/design/workload/list_vms.ps1"
+COMMAND = ROOT / "templates/design/workload/list_vms.ps1"
 
 
 def test_import_pages_command_names_the_host_of_a_single_vm():

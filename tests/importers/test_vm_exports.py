@@ -3,7 +3,6 @@
 The tests call the reader directly, with the same request that the subprocess would get.
 """
 
-from pathlib import Path
 from unittest.mock import patch
 
 import pytest
@@ -13,9 +12,10 @@ from planner.engine.importers import error_messages
 from planner.engine.importers.vms import reader
 from planner.engine.importers.vms.files import MissingColumnsError, read_inventory
 from planner.engine.importers.vms.inventory import SourceDisk, SourceNic
+from tests.support.commands import ROOT
 from tests.support.workbooks import workbook
 
-SAMPLES = Path(__file__).parent.parent / "data" / "rvtools"
+SAMPLES = ROOT / "tests/data/rvtools"
 
 
 def read(*files, names=(), assigned=(), roles=None):

@@ -1,7 +1,5 @@
 """Tests for the message shown when a file uploaded as a plan is of another type."""
 
-from pathlib import Path
-
 import pytest
 
 from planner.engine.core.hardware.components import HardwareModel
@@ -11,8 +9,9 @@ from planner.engine.schema import Nic
 from planner.services.plans import wrong_file
 from planner.services.plans.wrong_file import wrong_file_message
 from tests.support.builders import EXAMPLES
+from tests.support.commands import ROOT
 
-DATA = Path(__file__).resolve().parent.parent / "data"
+DATA = ROOT / "tests" / "data"
 HARDWARE = write_table(hardware_list([HardwareModel(Nic(name="-", model="Example 25G"))]), "csv")
 WORKBOOK = write_table(hardware_list([HardwareModel(Nic(name="-", model="Example 25G"))]), "xlsx")
 

@@ -1,9 +1,10 @@
 """Tests that browsers do not restore input next to results that were computed without it."""
 
 import re
-from pathlib import Path
 
-TEMPLATES = Path(__file__).parents[2] / "templates"
+from tests.support.commands import ROOT
+
+TEMPLATES = ROOT / "templates"
 FORM = re.compile(r"(<form\b[^>]*>).*?</form>", re.DOTALL)
 LIVE_TRIGGER = re.compile(r'hx-trigger="[^"]*\b(?:input|change)\b')
 

@@ -1,7 +1,6 @@
 """Tests for the way from a VM export to a proposal: sizing, currency, prices and days of work."""
 
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 from django.urls import reverse
@@ -14,12 +13,13 @@ from planner.services.offers.work_estimates import comparable_job
 from planner.services.plans.saving import create_plan
 from planner.services.workload.move_overview import move_overview
 from tests.support.builders import a_node, a_plan, a_vm, example
+from tests.support.commands import ROOT
 from tests.support.pages import form_data
 from tests.support.vm_imports import add_export
 from tests.web.design.test_clusters import EXPORT
 
 pytestmark = pytest.mark.django_db
-RVTOOLS = Path(__file__).parents[2] / "data" / "rvtools" / "rvtools-small-complete.xlsx"
+RVTOOLS = ROOT / "tests/data/rvtools" / "rvtools-small-complete.xlsx"
 SMALL = {"name_1": "Small", "cores_1": "32", "memory_1": "256", "price_1": "10000"}
 
 

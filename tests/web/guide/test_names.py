@@ -6,7 +6,6 @@ from collections import defaultdict
 from difflib import get_close_matches
 from functools import cache
 from html.parser import HTMLParser
-from pathlib import Path
 
 import pytest
 from django.urls import reverse
@@ -16,8 +15,8 @@ from markdown_it import MarkdownIt
 from planner.services.plans.saving import create_plan
 from planner.web.help.guide import GUIDE
 from tests.support.builders import a_plan
+from tests.support.commands import ROOT
 
-ROOT = Path(__file__).parents[3]
 VALUE = "…"  # stands for variable text, as in **Confirm all …**
 NAMED = {
     *("a", "button", "caption", "dt", "figcaption", "h1", "h2", "h3", "h4"),

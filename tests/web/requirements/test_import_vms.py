@@ -2,7 +2,6 @@
 
 import datetime
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -16,11 +15,12 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.workload.vm_uploads import delete_old_imports, hold_inventory
 from tests.support.builders import a_plan, a_vm
+from tests.support.commands import ROOT
 from tests.support.pages import form_data
 
 pytestmark = pytest.mark.django_db
 
-SMALL = Path(__file__).parent.parent.parent / "data" / "rvtools" / "rvtools-small-complete.xlsx"
+SMALL = ROOT / "tests/data/rvtools" / "rvtools-small-complete.xlsx"
 DISKS = (SourceDisk("Hard disk 1", 80, "dynamic"), SourceDisk("Hard disk 2", 500, "dynamic"))
 
 

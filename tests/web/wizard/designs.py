@@ -2,13 +2,13 @@
 
 import json
 import re
-from pathlib import Path
 
 from planner.engine.core.editing.value_changes import changes
 from planner.engine.designer.networks.port_traffic import TRAFFIC
 from planner.engine.designer.quick_start import quick_start
+from tests.support.commands import ROOT
 
-FOLDER = Path(__file__).parents[2] / "designer" / "designs"
+FOLDER = ROOT / "tests" / "designer" / "designs"
 EXAMPLE_VMS = ("Small", "Medium", "Large")
 POOL = "storage_spaces_direct"
 
