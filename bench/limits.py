@@ -59,7 +59,7 @@ class Pages:
 
     def update(self, vms: int, disk_gib: int, *, is_refused: bool = False) -> Callable[[], bool]:
         """Prepare the live update that raises a small workload to this number of VMs."""
-        from tests.web.wizard.pages import open_step
+        from tests.web.design.pages import open_step
 
         page = open_step(self.client, self._store(ROWS, disk_gib), "workload")
         typed = {name: vms // ROWS for name in page.values if name.endswith("_count")}

@@ -11,7 +11,7 @@ from planner.models import Guest, Membership, Plan as PlanRow, ShareLink, Webhoo
 from planner.services.links.sharing import link_token
 from planner.services.plans.saving import save_plan
 from planner.web.links.forms import NEWEST
-from tests.web.wizard.pages import browser_of, text_of
+from tests.web.design.pages import browser_of, text_of
 
 WEBHOOK_HOST = "hooks.invalid"
 

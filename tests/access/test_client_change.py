@@ -35,7 +35,7 @@ from planner.services.teams.audit_verification import first_broken_revision
 from tests.access.test_client_isolation import as_archive
 from tests.support.pages import form_data
 from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
-from tests.web.wizard.pages import open_step
+from tests.web.design.pages import open_step
 
 pytestmark = pytest.mark.django_db
 

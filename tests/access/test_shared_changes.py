@@ -20,7 +20,7 @@ from planner.services.plans.stored_plan import snapshot
 from tests.support.builders import a_plan
 from tests.support.pages import form_data
 from tests.support.projects import a_bare_project, accept, plans_of, release
-from tests.web.wizard.pages import open_step
+from tests.web.design.pages import open_step
 
 pytestmark = pytest.mark.django_db
 

@@ -25,9 +25,9 @@ from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
 from tests.support.quotes import Review
 from tests.support.requests import SECOND_SITE, with_backup, with_origins, with_second_site
+from tests.web.design.pages import Page, open_step
+from tests.web.design.wizard.test_whole_request import backup_of
 from tests.web.plans.test_next_client import copy_of, from_template
-from tests.web.wizard.pages import Page, open_step
-from tests.web.wizard.test_whole_request import backup_of
 
 pytestmark = pytest.mark.django_db
 

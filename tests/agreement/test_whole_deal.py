@@ -24,8 +24,8 @@ from tests.support.details import second_cluster
 from tests.support.projects import reloaded, save
 from tests.support.purchases import answered
 from tests.support.requests import SECOND_SITE
+from tests.web.design.pages import Page
 from tests.web.plans.test_next_client import copy_of
-from tests.web.wizard.pages import Page
 
 pytestmark = pytest.mark.django_db
 

@@ -15,7 +15,7 @@ from tests.browser.walk import choose, go_to_step, next_button, open_stage, pres
 from tests.support.cluster_reports import report_bytes
 from tests.support.running import running_cluster
 from tests.support.stored import now
-from tests.web.wizard import test_running_cluster as changes
+from tests.web.design.wizard import test_running_cluster as changes
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 

@@ -7,7 +7,7 @@ from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import in_both_modes, sign_in
 from tests.browser.walk import change_rows, choose, go_to_step, press
-from tests.web.wizard.designs import differences, vm_cells
+from tests.web.design.designs import differences, vm_cells
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 

@@ -14,7 +14,7 @@ from planner.web.parts.wizard_steps.steps import LAST, STEPS, WITH_QUESTIONS
 from tests.browser.conftest import barriers, find_message, sign_in
 from tests.browser.walk import choose, download_button, go_to_step, next_button, press
 from tests.support.builders import example
-from tests.web.wizard.pages import step_after
+from tests.web.design.pages import step_after
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 

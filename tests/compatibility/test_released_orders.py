@@ -13,7 +13,7 @@ from planner.engine.offers.schema import Piece
 from planner.services.plans.today import create_project
 from tests.support.projects import save
 from tests.support.stored import now
-from tests.web.wizard.pages import open_step
+from tests.web.design.pages import open_step
 
 DATA = Path(__file__).resolve().parent.parent / "data/release-1.5.0/orders.json.gz"
 RECORDED = json.loads(gzip.decompress(DATA.read_bytes()))

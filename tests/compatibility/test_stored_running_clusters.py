@@ -29,7 +29,7 @@ from tests.support.cluster_reports import report_bytes
 from tests.support.projects import accept, release, reloaded, save
 from tests.support.purchases import ordered, sale_of
 from tests.support.running import running_cluster
-from tests.web.wizard.pages import open_step
+from tests.web.design.pages import open_step
 
 IMPROVEMENTS = {"Ethernet switch": 1, "Memory upgrade": 1, "Network adapter": 2}
 

@@ -31,7 +31,7 @@ from tests.support.requests import (
     request_for,
     with_backup,
 )
-from tests.web.wizard.pages import open_step
+from tests.web.design.pages import open_step
 
 JOBS = ("new_cluster", "hyper_v_migration", "replacement", "in_place")
 COPY = {"backup_copy_site": "High school"}

@@ -26,7 +26,7 @@ from tests.support.requests import (
     request_for,
     with_json,
 )
-from tests.web.wizard.pages import open_step
+from tests.web.design.pages import open_step
 
 VMS = "Web: 3 x 2/8/120; Sales: 1 x 2/16/200; Stock: 1 x 5/16/200; ERP: 1 x 8/32/400"
 SQL_VMS = ["Sales", "Stock", "ERP"]

@@ -31,7 +31,7 @@ from tests.support.jobs import client_link, open_link, open_page
 from tests.support.offers import offer_for
 from tests.support.projects import reloaded
 from tests.support.stages import list_row
-from tests.web.wizard.pages import text_of
+from tests.web.design.pages import text_of
 
 UPS = Price(group="hardware", name="UPS", unit_price_cents=250_000, optional=True)
 SIGNATORY = "Jane Doe"

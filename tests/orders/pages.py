@@ -5,7 +5,7 @@ from django.urls import reverse
 from planner.models import Guest, User
 from tests.orders.deal import SIGNATORY, UPS, whole
 from tests.support.jobs import open_page
-from tests.web.wizard.pages import browser_of, visit
+from tests.web.design.pages import browser_of, visit
 
 GUEST_PAGES = ("plan", "plan-history", "plan-order", "plan-handover")
 

@@ -14,7 +14,7 @@ from tests.orders.deal import Deal, change, with_memory
 from tests.support.jobs import complete_steps
 from tests.support.projects import current_status, save
 from tests.support.stages import publish_plan, upload_report
-from tests.web.wizard.pages import visit
+from tests.web.design.pages import visit
 
 DAY = datetime.timedelta(days=1)
 

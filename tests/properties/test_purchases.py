@@ -36,7 +36,7 @@ from tests.support.pages import form_data, tab_url
 from tests.support.purchases import answered, client_hardware, for_both_jobs, ordered
 from tests.support.stored import now
 from tests.support.usual_changes import available_changes
-from tests.web.wizard.pages import open_step
+from tests.web.design.pages import open_step
 
 USUAL_CHANGES = ("add-node", "replace-servers", "replace-array", "upgrade-windows")
 STORAGE = (

@@ -9,7 +9,7 @@ from collections import defaultdict
 from typing import NamedTuple
 
 from planner.engine.documents.build_progress import element_id
-from tests.web.wizard.pages import text_of
+from tests.web.design.pages import text_of
 
 
 class Tick(NamedTuple):

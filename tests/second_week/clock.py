@@ -5,7 +5,7 @@ from datetime import timedelta
 from django.utils import timezone
 
 from tests.second_week.invariants import DATE_INVARIANTS, time_moves_no_date
-from tests.web.wizard.pages import browser_of
+from tests.web.design.pages import browser_of
 
 
 def pass_days(week, days):

@@ -6,7 +6,7 @@ from django.contrib import messages
 from lxml import html
 
 from planner.services.accounts.api_tokens import create_token
-from tests.web.wizard.pages import browser_of
+from tests.web.design.pages import browser_of
 
 
 class Reply(NamedTuple):

@@ -10,7 +10,7 @@ from planner.engine.change_plan import change_plan
 from tests.second_week.clock import pass_days
 from tests.second_week.person import main_form
 from tests.second_week.week import Writing
-from tests.web.wizard.pages import text_of
+from tests.web.design.pages import text_of
 
 
 def tick_steps(week, person):

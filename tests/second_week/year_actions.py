@@ -14,8 +14,8 @@ from planner.services.offers.storing import current_offer, read_offer
 from tests.second_week.clock import pass_days
 from tests.second_week.quotes import quote_questions, review_quote, save_quote
 from tests.support.projects import reloaded
-from tests.web.plan.test_returning_client import hardware
-from tests.web.wizard.pages import open_step, visit
+from tests.web.design.pages import open_step, visit
+from tests.web.project.test_returning_client import hardware
 
 ORDER = "plan-order"
 OWN_DESIGN = {"planned": "other"}  # none of the suggested changes

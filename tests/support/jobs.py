@@ -14,7 +14,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from tests.support.orders import Order
 from tests.support.projects import reloaded
-from tests.web.wizard.pages import browser_of, visit
+from tests.web.design.pages import browser_of, visit
 
 RISK = "If LAN-A fails, all VMs stop"
 STAGES = ("design", "sent", "accepted", "ordered", "built", "operation")

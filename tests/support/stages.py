@@ -22,7 +22,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
 from tests.support.jobs import open_page
 from tests.support.projects import reloaded
-from tests.web.wizard.pages import Page, text_of, visit
+from tests.web.design.pages import Page, text_of, visit
 
 _report_numbers = count()
 

@@ -15,7 +15,7 @@ from tests.support.jobs import complete_steps, editing_guest, job_at, open_page
 from tests.support.orders import Order
 from tests.support.printed_jobs import migration
 from tests.support.projects import a_running_project
-from tests.web.wizard.pages import browser_of, visit
+from tests.web.design.pages import browser_of, visit
 
 pytestmark = pytest.mark.django_db
 

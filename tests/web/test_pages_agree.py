@@ -22,7 +22,7 @@ from tests.support.orders import Order
 from tests.support.printed_jobs import all_steps, migration
 from tests.support.projects import a_running_project, reloaded
 from tests.support.running import running_cluster
-from tests.web.wizard.pages import browser_of
+from tests.web.design.pages import browser_of
 
 pytestmark = pytest.mark.django_db
 

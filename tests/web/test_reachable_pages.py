@@ -24,7 +24,7 @@ from tests.support.builders import example
 from tests.support.kept_hosts import one_kept_host
 from tests.support.projects import a_bare_project, a_running_project, accept, release
 from tests.support.stored import now
-from tests.web.wizard.pages import IN_PROJECT_STEP, open_step
+from tests.web.design.pages import IN_PROJECT_STEP, open_step
 
 pytestmark = pytest.mark.django_db
 

@@ -13,7 +13,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.workload.moves import store_vm_export
 from tests.support.kept_hosts import one_kept_host
 from tests.support.released_proposals import release_offer
-from tests.web.wizard.pages import browser_of, visit
+from tests.web.design.pages import browser_of, visit
 
 
 @pytest.fixture

@@ -35,7 +35,7 @@ from tests.support.jobs import complete_steps, open_page
 from tests.support.orders import Order
 from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
-from tests.web.wizard.pages import browser_of, visit
+from tests.web.design.pages import browser_of, visit
 
 pytestmark = pytest.mark.django_db
 

@@ -11,7 +11,7 @@ from tests.support.policy import ROUTES
 from tests.support.projects import reloaded
 from tests.support.waves import import_export
 from tests.support.world import wanted
-from tests.web.wizard.pages import STEPS
+from tests.web.design.pages import STEPS
 
 pytestmark = pytest.mark.django_db
 

@@ -5,7 +5,7 @@ from tests.second_week.order.pages import hardware_in
 from tests.second_week.person import main_form
 from tests.second_week.stage_actions import SIGN_OFF
 from tests.second_week.year_actions import OWN_DESIGN
-from tests.web.wizard.pages import visit
+from tests.web.design.pages import visit
 
 
 def close_project(year):

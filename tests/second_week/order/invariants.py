@@ -14,7 +14,7 @@ from tests.second_week.order.pages import (
 )
 from tests.second_week.order.sale_actions import send_dates_with_api
 from tests.second_week.stage_actions import ORDER
-from tests.web.wizard.pages import text_of
+from tests.web.design.pages import text_of
 
 
 def details_leave_the_order_alone(year):

@@ -11,7 +11,7 @@ from planner.services.links.proposal_links import client_links
 from planner.web.parts.public_links import get_share_link_url
 from planner.web.parts.wizard_steps.steps import tasks_step
 from tests.support.projects import reloaded
-from tests.web.wizard.pages import text_of
+from tests.web.design.pages import text_of
 
 PRICES, SEND = "plan-proposal-edit-prices", "plan-proposal-send"
 

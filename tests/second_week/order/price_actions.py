@@ -5,7 +5,7 @@ import json
 from tests.second_week.order.pages import PRICES, read_price_rows
 from tests.second_week.order.year import Item
 from tests.second_week.quotes import quote_questions, review_quote, save_quote
-from tests.web.wizard.pages import text_of
+from tests.web.design.pages import text_of
 
 
 def create_proposal(year):

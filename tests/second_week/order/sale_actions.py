@@ -14,7 +14,7 @@ from tests.second_week.sale_actions import run_worker
 from tests.second_week.stage_actions import OPEN_BOXES, ORDER
 from tests.support import projects
 from tests.support.progress import listed_groups
-from tests.web.wizard.pages import text_of
+from tests.web.design.pages import text_of
 
 
 class NewVersion(NamedTuple):

@@ -41,7 +41,7 @@ from tests.support.stages import (
     summaries,
     upload_report,
 )
-from tests.web.wizard.pages import text_of
+from tests.web.design.pages import text_of
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 

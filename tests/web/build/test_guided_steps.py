@@ -19,7 +19,7 @@ from tests.second_week import projects
 from tests.support.jobs import complete_steps, job_at, main_text, open_page
 from tests.support.projects import reloaded, save, with_node
 from tests.support.stages import publish_plan, submit
-from tests.web.wizard.pages import browser_of, text_of
+from tests.web.design.pages import browser_of, text_of
 
 STEPS, TESTS = "plan-steps", "plan-acceptance-tests"
 CODE = "//*[@class='step-code' or @class='step-verify' or @class='test-code']"

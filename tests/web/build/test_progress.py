@@ -22,7 +22,7 @@ from tests.support.previews import confirm
 from tests.support.progress import ProgressPage, open_progress
 from tests.support.projects import a_running_project, with_node
 from tests.support.stages import submit, summaries
-from tests.web.wizard.pages import Page
+from tests.web.design.pages import Page
 
 pytestmark = pytest.mark.django_db
 

@@ -10,7 +10,7 @@ from planner.models import Guest
 from planner.services.links import sharing
 from planner.services.plans.today import create_project
 from tests.support.projects import a_running_project, with_node
-from tests.web.wizard.pages import Page, visit
+from tests.web.design.pages import Page, visit
 
 pytestmark = pytest.mark.django_db
 

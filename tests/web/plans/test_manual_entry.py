@@ -15,7 +15,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.web.parts.grid.sections import PLAN_SECTIONS
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.pages import form_data
-from tests.web.wizard.pages import open_step
+from tests.web.design.pages import open_step
 
 pytestmark = pytest.mark.django_db
 

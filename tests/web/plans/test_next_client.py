@@ -19,7 +19,7 @@ from planner.services.plans.today import create_project
 from planner.services.teams import library
 from tests.support.marked_plans import MARK, lines_with_mark, marked
 from tests.support.marks import text_of
-from tests.web.wizard.pages import Page, example, open_step, visit
+from tests.web.design.pages import Page, example, open_step, visit
 
 pytestmark = pytest.mark.django_db
 

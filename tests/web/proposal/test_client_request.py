@@ -19,7 +19,7 @@ from tests.agreement.extras import Job, stored
 from tests.support.jobs import editing_guest
 from tests.support.pages import form_data
 from tests.support.requests import own_line, prices_with, request_for
-from tests.web.wizard.pages import visit
+from tests.web.design.pages import visit
 
 pytestmark = pytest.mark.django_db
 BUDGET = "987,654"

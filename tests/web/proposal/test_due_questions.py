@@ -12,8 +12,8 @@ from planner.services.projects.stages import enter_stage
 from planner.services.releases import release_plan
 from tests.support.projects import accept, reloaded
 from tests.support.released_proposals import release_offer
-from tests.web.plan.test_project_stages import ANSWERS
-from tests.web.wizard.pages import browser_of, visit
+from tests.web.design.pages import browser_of, visit
+from tests.web.project.test_project_stages import ANSWERS
 
 FOR_PROPOSAL = [
     "Which VMs will the cluster run?",

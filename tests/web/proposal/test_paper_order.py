@@ -17,7 +17,7 @@ from tests.services.test_dates_with_progress import on
 from tests.support.offers import offer_for
 from tests.support.projects import current_status, reloaded
 from tests.support.released_proposals import release_offer
-from tests.web.build.test_optional_items import OPTIONAL, PLANS, added_items
+from tests.web.order.test_optional_items import OPTIONAL, PLANS, added_items
 
 pytestmark = pytest.mark.django_db
 

@@ -24,7 +24,7 @@ from planner.services.releases import NotReleasedError, release_plan, release_pr
 from tests.documents.proposal.test_running_cluster import OWNED, improved, today as cluster
 from tests.support.pages import form_data
 from tests.support.projects import a_running_project, reloaded, save, with_node
-from tests.web.sharing.test_shared_proposal import ORDER, text_of
+from tests.web.links.test_shared_proposal import ORDER, text_of
 
 pytestmark = pytest.mark.django_db
 

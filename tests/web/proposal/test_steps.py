@@ -19,7 +19,7 @@ from tests.support.offers import offer_for
 from tests.support.orders import Order
 from tests.support.pages import form_data
 from tests.support.projects import a_project, a_running_project, current_status, reloaded, save
-from tests.web.wizard.pages import Page, browser_of, press
+from tests.web.design.pages import Page, browser_of, press
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 

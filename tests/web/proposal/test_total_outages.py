@@ -15,7 +15,7 @@ from tests.support.jobs import client_link, job_at, open_link, open_page, three_
 from tests.support.orders import Order
 from tests.support.projects import a_running_project, reloaded, with_node
 from tests.support.released_proposals import release_offer
-from tests.web.wizard.pages import press
+from tests.web.design.pages import press
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 

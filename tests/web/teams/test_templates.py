@@ -12,7 +12,7 @@ from planner.engine.schema import Cable, Cluster, Interface, NicTeam, Vm, VmNic
 from planner.models import LibraryEntry, Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from tests.support.builders import EXAMPLES, a_network, a_nic, a_node, a_plan
-from tests.web.wizard.pages import visit
+from tests.web.design.pages import visit
 
 pytestmark = pytest.mark.django_db
 
