@@ -8,7 +8,7 @@ from planner.engine import plan_json
 from planner.models import QuestionLink, ShareLink, User
 from planner.services.plans.saving import create_plan, save_plan
 from tests.browser.conftest import sign_in
-from tests.documents.hostile import filled
+from tests.documents.pdf.hostile import filled
 from tests.support import world
 from tests.support.builders import EXAMPLES
 from tests.support.pages import tab_url

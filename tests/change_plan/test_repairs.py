@@ -18,7 +18,7 @@ from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import OwnWork, StepNote, Witness
 from planner.services.build.build_records import attempts, mark_tasks_complete, ticks_of
 from planner.services.plans.saving import create_plan
-from tests.documents.test_change_plan import text_of
+from tests.documents.chapters.work.test_change_plan import text_of
 from tests.support.faults import (
     DEAD_NIC,
     NO_STORAGE,

@@ -14,7 +14,7 @@ from planner.engine.offers.published import PublishedTexts
 from planner.engine.offers.task_dates import published_task_dates
 from planner.engine.schema import Observation, OwnWork
 from tests.change_plan.migrations import with_work
-from tests.change_plan.test_even_waves import SATURDAYS, as_stored
+from tests.change_plan.new_cluster.test_even_waves import SATURDAYS, as_stored
 from tests.support.faults import cluster_with
 from tests.support.offers import offer_for
 from tests.support.running import running_cluster

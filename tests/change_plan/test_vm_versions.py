@@ -12,8 +12,8 @@ from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.change_steps.procedures import procedure
 from planner.engine.importers.cluster_report import new_plan
+from tests.change_plan.new_cluster.test_new_cluster import old_cluster, replaced
 from tests.change_plan.second_opinion import objections
-from tests.change_plan.test_new_cluster import old_cluster, replaced
 from tests.importers.test_cluster_report_health import VM, read
 
 CHANGES = {

@@ -19,8 +19,8 @@ from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.engine.schema import Certification
+from tests.documents.chapters.work.test_change_plan import steps_of, text_of
 from tests.documents.proposal import test_promises as proposal
-from tests.documents.test_change_plan import steps_of, text_of
 from tests.support.running import running_cluster
 
 

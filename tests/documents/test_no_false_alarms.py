@@ -5,8 +5,8 @@ from dataclasses import replace
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.documents.chapters.design.sizing import sizing
 from planner.engine.rules import check
+from tests.documents.chapters.design.test_opening_chapters import TWO_NODES, text_of
 from tests.documents.corpus import plan_named, texts_of
-from tests.documents.test_opening_chapters import TWO_NODES, text_of
 
 
 def test_workgroup_nodes_that_report_the_default_credssp_get_no_additional_finding():

@@ -6,7 +6,7 @@ import openpyxl
 import pytest
 
 from planner.engine.importers.vms.workbook import read_sheets
-from tests.importers.test_vm_exports import VINFO, read
+from tests.importers.vms.test_vm_exports import VINFO, read
 from tests.support.workbooks import MAIN, workbook
 
 

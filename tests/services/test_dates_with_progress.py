@@ -17,8 +17,8 @@ from planner.services.offers.storing import create_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.project_dates import project_dates
 from tests.change_plan.own_work import with_work
-from tests.change_plan.test_dates import SATURDAYS, memory_upgrade, migration
-from tests.services.test_started_migration import tick
+from tests.change_plan.schedule.test_dates import SATURDAYS, memory_upgrade, migration
+from tests.services.plans.test_started_migration import tick
 from tests.support.projects import reloaded, save
 from tests.support.stored import now
 

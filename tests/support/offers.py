@@ -11,7 +11,7 @@ from planner.engine.documents.proposal.proposal import complete_offer
 from planner.engine.offers import schema
 from planner.engine.offers.placeholders import placeholders_in
 from planner.engine.offers.schema import Offer
-from tests.documents.hostile import MARKUP, UNUSUAL
+from tests.documents.pdf.hostile import MARKUP, UNUSUAL
 
 TODAY = datetime.date(2026, 12, 22)
 HARDWARE = 1_234_550  # cents

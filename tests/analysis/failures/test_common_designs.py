@@ -20,7 +20,7 @@ from tests.analysis.failures.designs import (
     single_failures,
     with_arrays,
 )
-from tests.documents.test_array_designs import on_nodes
+from tests.documents.chapters.configuration.test_array_designs import on_nodes
 from tests.rules.test_sound_designs import PLANS
 from tests.support.builders import a_vm, a_vm_disk, a_vm_nic, a_volume, an_array, example, storage
 

@@ -7,8 +7,8 @@ import pytest
 
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.proposal.preparation import document, prepare
-from tests.documents import ua
-from tests.documents.tagged import Tagged
+from tests.documents.pdf import ua
+from tests.documents.pdf.tagged import Tagged
 from tests.support.builders import example
 from tests.support.offers import offer_for
 

@@ -15,7 +15,7 @@ from planner.services.build.build_records import mark_tasks_complete, record_sta
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan
 from tests.change_plan.own_work import with_work
-from tests.change_plan.test_dates import MARCH, SATURDAYS, memory_upgrade, migration
+from tests.change_plan.schedule.test_dates import MARCH, SATURDAYS, memory_upgrade, migration
 from tests.second_week.person import Person
 from tests.second_week.projects import memory_upgrade as three_node_upgrade
 from tests.services.test_dates_with_progress import on, tasks_of, wave_days

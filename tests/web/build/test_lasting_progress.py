@@ -16,8 +16,8 @@ from planner.services.plans.merging import ConflictChoices
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project, update_option
 from planner.services.plans.undo import restore_revision
+from tests.change_plan.new_cluster.test_new_cluster import with_new_array
 from tests.change_plan.own_work import improved
-from tests.change_plan.test_new_cluster import with_new_array
 from tests.change_plan.test_tasks import more_memory, sound
 from tests.support.builders import example
 from tests.support.edits import edited

@@ -9,8 +9,8 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part
 from planner.engine.schema import OwnTask
 from planner.services.plans.today import create_project
+from tests.change_plan.new_cluster.test_new_cluster import with_new_array
 from tests.change_plan.own_work import with_work
-from tests.change_plan.test_new_cluster import with_new_array
 from tests.support.progress import open_progress
 from tests.support.projects import reloaded, save
 from tests.web.build.test_lasting_progress import (

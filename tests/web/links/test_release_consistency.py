@@ -26,8 +26,8 @@ from planner.engine.offers.schema import Buyer, Migration, MoveCost, MoveWave, P
 from planner.services.links import sharing
 from planner.services.plans.saving import create_plan
 from tests.documents.conftest import example
+from tests.documents.pdf.tagged import Tagged
 from tests.documents.proposal.reading import no_pictures
-from tests.documents.tagged import Tagged
 from tests.support.offers import offer_for
 from tests.support.released_proposals import store_release
 

@@ -17,10 +17,10 @@ from planner.services.offers.storing import create_offer, current_offer, read_of
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from planner.web.proposal.send_page import Proposal
-from tests.change_plan.test_dates import SATURDAYS, migration
+from tests.change_plan.schedule.test_dates import SATURDAYS, migration
 from tests.second_week.person import Person
+from tests.services.plans.test_started_migration import tick
 from tests.services.test_dates_with_progress import on, wave_days
-from tests.services.test_started_migration import tick
 from tests.support.offers import offer_for
 from tests.support.projects import accept, reloaded
 

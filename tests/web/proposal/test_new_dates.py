@@ -30,10 +30,10 @@ from planner.services.projects.project_schedule import project_schedule
 from planner.services.projects.stages import enter_stage, set_closed
 from planner.web.parts.public_links import get_share_link_url
 from tests.change_plan.own_work import with_work
-from tests.change_plan.test_dates import SATURDAYS, migration
+from tests.change_plan.schedule.test_dates import SATURDAYS, migration
 from tests.change_plan.test_replication import replaced
+from tests.documents.chapters.work.test_installers import added_node, designed
 from tests.documents.replacements import SOUND, replacement
-from tests.documents.test_installers import added_node, designed
 from tests.second_week.person import Person
 from tests.services.test_dates_with_progress import on
 from tests.support.orders import WEEK, Order

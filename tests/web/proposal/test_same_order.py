@@ -14,7 +14,7 @@ from planner.services.offers.differences import differences
 from planner.services.plans.today import create_project
 from planner.services.projects.design_changes import changed_designs
 from tests.change_plan.own_work import with_work
-from tests.change_plan.test_dates import SATURDAYS, migration
+from tests.change_plan.schedule.test_dates import SATURDAYS, migration
 from tests.second_week.projects import from_vmware, memory_upgrade, replacement
 from tests.services.test_dates_with_progress import on
 from tests.support.details import ANSWERS, DETAILS, enter, option_b, second_cluster, single

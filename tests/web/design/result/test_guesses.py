@@ -7,7 +7,7 @@ from planner.engine.core.running.stored_baseline import starts_from
 from planner.models import Guest, Project
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
-from tests.change_plan.test_guesses import cluster
+from tests.change_plan.guesses.test_guesses import cluster
 from tests.support.pages import form_data
 from tests.support.running import running_cluster
 from tests.web.design.pages import Page, browser_of, open_step, visit

@@ -14,7 +14,7 @@ from planner.engine.schema import Witness
 from planner.services.build.build_records import mark_tasks_complete
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.today import become_today, plan_change
-from tests.documents.test_change_plan import INFO
+from tests.documents.chapters.work.test_change_plan import INFO
 from tests.support.builders import example
 from tests.support.cluster_reports import parsed, report_of
 from tests.support.faults import DEAD_NIC, SEEN_ON, TYPED, WITNESS, cluster_with, fault

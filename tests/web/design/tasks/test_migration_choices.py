@@ -9,8 +9,8 @@ from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.web.parts.wizard_steps.steps import tasks_step
 from tests.change_plan.migrations import warnings
-from tests.change_plan.test_even_waves import as_stored, to_new_servers
-from tests.change_plan.test_retired_appliances import (
+from tests.change_plan.new_cluster.test_even_waves import as_stored, to_new_servers
+from tests.change_plan.new_cluster.test_retired_appliances import (
     PHOTON,
     WITH_VCENTER,
     WORKLOAD,

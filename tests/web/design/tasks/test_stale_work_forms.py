@@ -7,8 +7,8 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.edits.keys import own_key
 from planner.engine.schema import MaintenanceWindow, OwnStep, OwnTask, OwnWork, TaskEdit
 from planner.services.plans.today import create_project
+from tests.change_plan.new_cluster.test_new_cluster import with_new_array
 from tests.change_plan.own_work import with_work
-from tests.change_plan.test_new_cluster import with_new_array
 from tests.support.stored import now
 from tests.web.build.test_lasting_progress import (
     correct_today,

@@ -15,8 +15,8 @@ from planner.services.offers.offer_defaults import new_offer
 from planner.services.teams.company import company_of
 from planner.services.teams.teams import document_branding
 from tests.change_plan.own_work import with_work
+from tests.change_plan.schedule.test_windows import SUNDAYS
 from tests.change_plan.test_tasks import more_memory, sound
-from tests.change_plan.test_windows import SUNDAYS
 from tests.documents.proposal.test_running_cluster import prepared
 from tests.services.test_dates_with_progress import on
 from tests.support.pages import form_data

@@ -11,8 +11,8 @@ from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from planner.services.teams.company import company_of
 from tests.agreement.phrases import html
-from tests.change_plan.test_dates import SATURDAYS, migration
-from tests.documents.test_installers import designed
+from tests.change_plan.schedule.test_dates import SATURDAYS, migration
+from tests.documents.chapters.work.test_installers import designed
 from tests.support.orders import Order
 from tests.support.pages import form_data
 from tests.support.projects import reloaded, save

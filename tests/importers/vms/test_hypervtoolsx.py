@@ -1,0 +1,105 @@
+"""Tests for importing HyperVToolsX 1.0 workbooks, using the headers from that tool's code."""
+
+import pytest
+
+from planner.engine.importers.vms.inventory import SourceDisk, SourceHost, SourceNic, SourceUse
+from tests.importers.vms.test_rvtools_environment import table
+from tests.importers.vms.test_vm_exports import read
+from tests.support.workbooks import workbook
+
+VOLUME = r"C:\ClusterStorage\Volume1"
+SHEETS = {
+    "My tab": table("Name,Cores", "not a VM,4"),
+    "vInfo": table(
+        "Name,VM Id,Host Name,Cluster Name,State,Dynamic Memory Enabled,Memory Maximum (GB),"
+        "Memory Startup (GB),Processor Count,Generation,Is Clustered",
+        "sql,11-22,hv1,HVC,Running,False,1048576.00,4.00,4,2,True",
+        "web,33-44,hv2,HVC,Saved,True,16.00,0.50,2,1,True",
+        "old,55-66,hv2,HVC,Off,False,1048576.00,2.00,1,1,False",
+    ),
+    "vDisk": table(
+        "Vm Name,Host Name,Path,Disk Number,Controller Type,Name",
+        rf"sql,hv1,{VOLUME}\sql.vhdx,,SCSI,Hard Drive",
+        rf"sql,hv1,{VOLUME}\quorum.vhds,,SCSI,Hard Drive",
+        rf"web,hv2,{VOLUME}\quorum.vhds,,SCSI,Hard Drive",
+        "old,hv2,Disk 3,3,IDE,Hard Drive",
+    ),
+    "vVHD": table(
+        "Host Name,Path,Vhd Format,Vhd Type,File Size (GB),Size (GB),Parent Path",
+        rf"hv1,{VOLUME}\sql.vhdx,VHDX,Dynamic,40.5,100.00,",
+        rf"hv1,{VOLUME}\quorum.vhds,VHDSet,Fixed,1,1.00,",
+    ),
+    "vNetwork": table(
+        "Vm Name,Host Name,Name,Switch Name,Mac Address,IPv4 Addresses",
+        "sql,hv1,Network Adapter,LAN,00155D,10.0.0.5",
+    ),
+    "vVLAN": table(
+        "Vm Name,Adapter Name,Operation Mode,Access Vlan Id", "sql,Network Adapter,Access,20"
+    ),
+    "vCheckpoint": table("Vm Name,Host Name,VM Id,Parent Checkpoint Id", "web,hv2,33-44,"),
+    "vHost": table(
+        "Host Name,Cluster Name,Logical Processor Count,Virtual Machine Count,"
+        "Total Memory Bytes (GB),Used Memory Bytes (GB)",
+        "hv1,HVC,64,1,511.50,300",
+    ),
+}
+
+
+def test_vms_are_imported_with_disks_nics_and_checkpoints():
+    found = read(workbook(SHEETS))
+    sql, web, old = found.machines
+
+    assert found.source == "HyperVToolsX"
+    assert (sql.vcpus, sql.memory_gib, sql.generation, sql.power) == (4, 4, 2, "on")
+    assert (sql.key, sql.cluster, sql.used_gib) == ("11-22", "HVC", 41.5)
+    assert sql.disks == (
+        SourceDisk("Hard disk 1", 100, "dynamic", "vhdx", datastore="Volume1"),
+        SourceDisk(
+            "Hard disk 2",
+            1,
+            "fixed",
+            datastore="Volume1",
+            shared=rf"/hvc/{VOLUME}\quorum.vhds".lower(),
+        ),
+    )
+    assert sql.nics == (SourceNic("Network Adapter", "LAN", 20, "10.0.0.5"),)
+    assert (web.power, web.traits) == ("suspended", ("snapshots",))
+    assert web.remarks == (
+        "Dynamic Memory is enabled, with 0.5 GiB at startup and a maximum of 16 GiB",
+    )
+    assert (old.power, old.disks) == ("off", (SourceDisk("Hard disk 1", raw=True),))
+
+
+def test_hosts_are_imported_with_memory_but_without_cores():
+    assert read(workbook(SHEETS)).hosts == (
+        SourceHost("hv1", "HVC", memory_gib=511.5, vms=1, use=SourceUse(memory_gib=300)),
+    )
+
+
+@pytest.mark.parametrize(
+    ("unit", "startup"), [("Bytes", "4294967296"), ("MB", "4096"), ("TB", "0.00390625")]
+)
+def test_memory_unit_is_taken_from_column_header(unit, startup):
+    info = table(
+        f"Name,VM Id,Host Name,Cluster Name,State,Memory Startup ({unit}),Processor Count",
+        f"sql,11-22,hv1,HVC,Running,{startup},4",
+    )
+    found = read(workbook({"vInfo": info, "vVHD": SHEETS["vVHD"]}))
+
+    assert found.machines[0].memory_gib == 4
+
+
+def test_separate_csv_files_are_joined_into_one_inventory():
+    texts = [
+        "\n".join(",".join(row) for row in SHEETS[name]) for name in ("vDisk", "vInfo", "vVHD")
+    ]
+
+    assert [len(each.disks) for each in read(*texts).machines] == [2, 1, 1]
+
+
+def test_repeated_rows_add_no_vm_or_disk():
+    doubled = {name: [*rows, *rows[1:]] for name, rows in SHEETS.items()}
+
+    once, twice = (read(workbook(sheets)).machines for sheets in (SHEETS, doubled))
+
+    assert [vm.disks for vm in twice if not vm.left_out] == [vm.disks for vm in once]
