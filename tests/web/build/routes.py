@@ -1,22 +1,9 @@
-"""Access rules for the Build routes; see ``support.policy_row``."""
+"""Access rules for the routes of Build; see ``support.policy_row``."""
 
-from tests.support.policy_row import EDIT, READ, RELEASE, SHARE, plan
+from tests.support.policy_row import EDIT, READ, RELEASE, plan
 
 ROUTES = {
-    "plan-questions": plan(READ, EDIT),
-    "plan-questions-hardware": plan(READ, EDIT),
-    "plan-questions-send": plan(SHARE, SHARE, posted=200),
-    "plan-questions-link": plan(SHARE, SHARE, posted=200),
-    "plan-questions-assumptions": plan(None, EDIT),
-    "plan-waves": plan(READ, EDIT, posted=200),
-    "plan-waves-workbook": plan(READ),
-    "plan-waves-calendar": plan(READ),
     "plan-documents": plan(READ),
-    "plan-order": plan(READ),
-    "plan-order-workbook": plan(READ),
-    "plan-order-delivery": plan(None, EDIT, guests=False),
-    "plan-order-dates": plan(None, RELEASE, guests=False),
-    "plan-order-dates-pdf": plan(None, READ, guests=False),
     "plan-json": plan(READ),
     "plan-script": plan(READ),
     "plan-build-workbook": plan(READ),

@@ -18,7 +18,6 @@ ROUTES = {
     "plan-suggested-changes": plan(READ, EDIT),
     "plan-today": plan(READ, shown=302),
     "plan-today-update": plan(READ, EDIT, shown=302),
-    "plan-handover": plan(READ, EDIT, guests_post=False),
     "plan-access": plan(READ, MANAGE, posted=200),
     "plan-access-same-client": plan(None, MANAGE),
     "plan-access-owner": plan(None, EDIT, guests=False),

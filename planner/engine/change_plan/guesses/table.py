@@ -1,6 +1,7 @@
 """The facts that could change the price or the downtime, most costly first.
 
-``tests/change_plan/guesses/test_guess_table.py`` fails if one is missing, or if one changes neither.
+``tests/change_plan/guesses/test_guess_table.py`` fails if one is missing, or if one changes
+neither.
 """
 
 from planner.engine.change_plan.confirmations import ALL_VMS

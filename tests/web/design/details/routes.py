@@ -1,4 +1,4 @@
-"""Access rules for the Design routes; see ``support.policy_row``."""
+"""Access rules for the routes of the details; see ``support.policy_row``."""
 
 from tests.support.policy_row import EDIT, READ, plan
 

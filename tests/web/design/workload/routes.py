@@ -1,4 +1,4 @@
-"""Permissions for the requirements routes; see ``support.policy_row``."""
+"""Access rules for the routes of Workload; see ``support.policy_row``."""
 
 from tests.support.policy_row import EDIT, READ, plan
 
