@@ -19,9 +19,9 @@ from dataclasses import dataclass, field
 from typing import Any
 from uuid import UUID
 
-from bench.plans import plan_of
-from bench.serving import PATIENCE_S, Browser, NoAnswerError
+from tests.support.large_plans import plan_of
 from tests.support.pages import form_data
+from tests.support.service import PATIENCE_S, Browser, NoAnswerError
 
 NODES, VMS = 2, 4
 CONFLICT = b'id="conflict"'

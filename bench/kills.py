@@ -25,7 +25,7 @@ from threading import Event, Thread
 from typing import Any
 
 from bench.editing import Editor, editors, faults_of_edits
-from bench.serving import (
+from tests.support.service import (
     PATIENCE_S,
     Browser,
     NoAnswerError,

@@ -24,10 +24,10 @@ from statistics import median, quantiles
 from threading import Event, Thread
 
 from bench.editing import Editor, editors
-from bench.serving import Answer, Browser, NoAnswerError, Service, installation
 from bench.vm_import import build_rvtools_workbook
 from planner.engine.core.limits import MAX_VMS
 from tests.support.pages import form_data
+from tests.support.service import Answer, Browser, NoAnswerError, Service, installation
 
 BOUNDARY = "bench-large-import"
 PLANS = 4  # the last one gets the VMs, the others are edited

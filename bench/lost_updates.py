@@ -19,7 +19,7 @@ from statistics import median, quantiles
 from threading import Thread
 
 from bench.editing import Editor, editors, faults_of_edits
-from bench.serving import Service, installation, kill
+from tests.support.service import Service, installation, kill
 
 PEOPLE, PLANS, WEB_WORKERS = 8, 4, 4
 BETWEEN_KILLS = (5, 40)  # counted in edits, so that a slow computer still makes progress

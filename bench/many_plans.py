@@ -17,7 +17,7 @@ from statistics import median
 from typing import Any
 
 from bench.memory import in_memory
-from bench.plans import plan_of
+from tests.support.large_plans import plan_of
 
 TEAMS, PLANS = 200, 10_000
 ROUNDS = 15

@@ -23,11 +23,11 @@ from dataclasses import dataclass, field, replace
 from ipaddress import ip_address
 from statistics import median, quantiles
 
-from bench.plans import EXAMPLE, plan_of
 from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.engine.rules import RULES, check
 from planner.engine.schema import Network, Vm, VmNic
+from tests.support.large_plans import EXAMPLE, plan_of
 
 ROUNDS = 20
 SIZES = ((2, 12), (4, 40), (16, 200), (64, 1000), (64, 2000), (64, 4000), (64, 8000))

@@ -16,8 +16,9 @@ from contextlib import contextmanager
 from pathlib import Path
 from statistics import median
 
-from bench.browser import PASSWORD
-from bench.serving import ROOT, Browser, Service
+from tests.support.commands import ROOT
+from tests.support.service import Browser, Service
+from tests.support.temporary_server import PASSWORD
 
 PLANS, RUNS, REQUESTS = 25, 5, 30
 SETTLE_S = 4  # The workers finish loading after the web server.

@@ -22,7 +22,6 @@ from dataclasses import dataclass
 from statistics import median, quantiles
 from typing import Any
 
-from bench.serving import Browser, Service, installation
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.answering import answers_of, change_answers, derive
@@ -32,6 +31,7 @@ from planner.engine.importers.vms.files import read_inventory
 from planner.engine.schema import Vm
 from planner.engine.sizing.vms import imported_plan
 from tests.support.pages import form_data
+from tests.support.service import Browser, Service, installation
 
 REQUESTS = 40
 MIN_REQUESTS = 20

@@ -2,7 +2,6 @@
 
 import pytest
 
-from bench.plans import plan_of
 from planner.engine import plan_json
 from planner.engine.analysis.connections.storage_paths import (
     independent_ports,
@@ -23,6 +22,7 @@ from tests.support.builders import (
     an_interface,
     storage,
 )
+from tests.support.large_plans import plan_of
 
 PLANS = {
     **{file.stem: plan_json.loads(file.read_bytes()) for file in sorted(EXAMPLES.glob("*.json"))},

@@ -13,9 +13,9 @@ from django.test import Client
 from django.urls import reverse
 from pytest_django.live_server_helper import LiveServer
 
-from bench.browser import chromium
 from planner.models import User
 from tests.support.generated import select_cases
+from tests.support.temporary_server import chromium
 
 os.environ.setdefault("DJANGO_ALLOW_ASYNC_UNSAFE", "true")
 

@@ -8,11 +8,11 @@ import pypdf
 import pytest
 from playwright.sync_api import expect
 
-from bench.entry import FIRST, Hand, create_plan, two_options
 from planner.engine import plan_json
 from planner.models import Plan as PlanRow
 from planner.services.background import jobs, worker
 from tests.browser.conftest import barriers, in_both_modes, sign_in, violations
+from tests.browser.consultant import FIRST, Hand, create_plan, two_options
 from tests.browser.walk import open_stage, press
 from tests.support.projects import a_bare_project
 

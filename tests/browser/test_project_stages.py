@@ -5,7 +5,9 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from bench.entry import (
+from planner.services.background import worker
+from tests.browser.conftest import barriers, sign_in
+from tests.browser.consultant import (
     FIRST,
     TWO_OPTIONS,
     Hand,
@@ -16,8 +18,6 @@ from bench.entry import (
     send,
     two_options,
 )
-from planner.services.background import worker
-from tests.browser.conftest import barriers, sign_in
 from tests.browser.walk import open_stage, press
 from tests.services.test_validation_files import DATA
 

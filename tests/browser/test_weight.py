@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from bench import weight
-from bench.browser import run_temporary_server, set_up
+from tests.browser import weighing
+from tests.support.temporary_server import run_temporary_server, set_up
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db]
 
@@ -26,26 +26,26 @@ def server(browser, empty_database):
     nodes and 200 VMs.
     """
     with run_temporary_server(empty_database) as (address, code):
-        with weight.open_browser_context(browser, address, None) as context:
+        with weighing.open_browser_context(browser, address, None) as context:
             page = context.new_page()
             set_up(page, code)
-            plan = weight.import_plan(page, 16, 200)
+            plan = weighing.import_plan(page, 16, 200)
             state = json.dumps(context.storage_state())
         yield address, state, plan
 
 
 @pytest.fixture
 def scale(browser, server):
-    """Yield a ``weight.Scale`` that measures page downloads in a browser with an empty cache.
+    """Yield a ``weighing.Scale`` that measures page downloads in a browser with an empty cache.
 
     Any console message or page error fails the test.
     """
-    with weight.open_browser_context(browser, server[0], None) as context:
+    with weighing.open_browser_context(browser, server[0], None) as context:
         page = context.new_page()
         complaints = []
         page.on("console", lambda each: complaints.append(each.text))
         page.on("pageerror", lambda error: complaints.append(str(error)))
-        yield weight.Scale(page)
+        yield weighing.Scale(page)
         assert complaints == []
 
 
@@ -59,7 +59,7 @@ def test_first_visit_stays_within_download_budget(scale, server):
     step = scale.weigh(f"{plan}requirements/")
 
     both = sign_in + step
-    assert both.kb <= weight.FIRST_KB
+    assert both.kb <= weighing.FIRST_KB
     assert sign_in.requests > 1
     assert sign_in.kb > 25  # the font is included, so nothing was left out
 
@@ -72,9 +72,9 @@ def test_pages_after_first_visit_need_one_request_each_and_stay_within_download_
     scale.weigh(f"{plan}requirements/")
     scale.weigh(f"{plan}servers/")  # The design pages share a style sheet of their own.
 
-    found = {step: scale.weigh(f"{plan}{step}/") for step in weight.STEPS}
+    found = {step: scale.weigh(f"{plan}{step}/") for step in weighing.STEPS}
 
-    assert {step: each.kb for step, each in found.items() if each.kb > weight.LATER_KB} == {}
+    assert {step: each.kb for step, each in found.items() if each.kb > weighing.LATER_KB} == {}
     assert {each.requests for each in found.values()} == {1}
     assert min(each.kb for each in found.values()) > 1
 

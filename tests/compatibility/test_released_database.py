@@ -13,10 +13,10 @@ from pathlib import Path
 
 import pytest
 
-from bench.serving import free_port
 from planner.models import Node, Project
 from planner.services.backup.restore import restore_backup
 from tests.support.commands import in_sqlite
+from tests.support.service import free_port
 
 DATA = Path(__file__).resolve().parent.parent / "data/release-1.0.0"
 DATABASE = "clusterwright.sqlite3"

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from bench.serving import free_port
 from planner.models import Guest, Invitation, Plan as PlanRow, ShareLink, StepRecord, Webhook
 from planner.services.backup.restore import restore_backup
 from tests.support.commands import in_sqlite
+from tests.support.service import free_port
 from tests.support.waves import migrated
 
 DATA = Path(__file__).resolve().parent.parent / "data/release-1.9.0"

@@ -9,7 +9,6 @@ import pypdfium2
 import pytest
 from PIL import ImageChops
 
-from bench.plans import plan_of
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_plan import annex, build_plan
 from planner.engine.documents.build_progress import Task
@@ -31,6 +30,7 @@ from tests.documents.proposal.reading import Html
 from tests.documents.proposal.test_sentences import ANSWERS
 from tests.support.builders import EXAMPLES, a_plan
 from tests.support.generated import select_cases
+from tests.support.large_plans import plan_of
 
 # A two-node plan and a plan with open questions. The other plans are marked as slow.
 QUICK = ("article-3nic-iscsi", "half-done-2019")

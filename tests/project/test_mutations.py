@@ -2,7 +2,7 @@
 
 import pytest
 
-from bench.mutations import fails
+from tools.mutations import fails
 
 
 @pytest.mark.slow

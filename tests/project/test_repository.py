@@ -145,10 +145,10 @@ def test_every_imported_package_is_declared():
     assert missing == []
 
 
-def test_every_benchmark_can_be_imported():
-    """Most benchmarks have no other test. A separate process keeps their settings out of ours."""
-    names = [f"bench.{file.stem}" for file in sorted((ROOT / "bench").glob("[a-z]*.py"))]
-    names += ["bench.features.__main__", "bench.features.timers", "bench.features.worker"]
+def test_every_benchmark_and_tool_can_be_imported():
+    """Most have no other test. A separate process keeps their settings out of ours."""
+    files = [*ROOT.glob("bench/**/*.py"), *ROOT.glob("tools/*.py")]
+    names = sorted(".".join(file.relative_to(ROOT).with_suffix("").parts) for file in files)
     program = f"import django; django.setup(); import {', '.join(names)}"
 
     subprocess.run([sys.executable, "-c", program], cwd=ROOT, check=True)

@@ -6,13 +6,13 @@ from functools import cache
 from urllib.parse import quote
 from xml.etree import ElementTree
 
-from bench.plans import plan_of
 from planner.engine import plan_json
 from planner.engine.analysis.failures import parse_components, simulate_failure
 from planner.engine.core.paths import path
 from planner.engine.diagrams.cluster import DrawingOptions, draw_cluster, page_svg
 from tests.diagrams.measuring import plans as diagram_plans
 from tests.support.builders import a_plan, example
+from tests.support.large_plans import plan_of
 
 LONG_PREFIX = "Frankfurt-Datacenter-Production-"
 

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from bench.plans import plan_of
 from planner.engine.comparison import lines_by_section
 from planner.models import Revision
 from planner.services.plans import stored_plan
 from planner.services.plans.comparison import compare_revisions
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import example
+from tests.support.large_plans import plan_of
 
 pytestmark = pytest.mark.django_db
 

@@ -18,7 +18,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 
-ROOT = Path(__file__).resolve().parent.parent
+from tests.support.commands import ROOT
+
 HOST = "127.0.0.1"
 FORM = "application/x-www-form-urlencoded"
 PATIENCE_S = 300.0
@@ -144,7 +145,7 @@ class Service:
         command = [self.python, "manage.py", "serve", "--bind", HOST, "--port", str(self.port)]
         compiled = os.environ | {"PYTHONDONTWRITEBYTECODE": ""}  # as in ``bin/serve``
         with self.log.open("ab") as log:
-            self.process = subprocess.Popen(  # noqa: S603 - our own command
+            self.process = subprocess.Popen(
                 command,
                 cwd=self.checkout,
                 env=compiled,

@@ -1,4 +1,4 @@
-"""Regenerates the pictures and the sample PDFs in docs/: ``.venv/bin/python -m bench.tutorial``.
+"""Regenerates the pictures and the sample PDFs in docs/: ``.venv/bin/python -m tools.tutorial``.
 
 Follows docs/tutorial.md in Chromium against a server with an empty database, and finds fields and
 buttons by their labels. It fails if a label is gone, or if a result that the tutorial quotes is no
@@ -17,8 +17,15 @@ import pypdfium2
 from PIL import Image, ImageOps
 from playwright.sync_api import Page, expect, sync_playwright
 
-from bench.browser import ARGUMENTS, ROOT, WAIT_S, chromium, run_temporary_server, set_up
-from bench.entry import Hand
+from tests.browser.consultant import Hand
+from tests.support.temporary_server import (
+    ARGUMENTS,
+    ROOT,
+    WAIT_S,
+    chromium,
+    run_temporary_server,
+    set_up,
+)
 
 DOCS = ROOT / "docs"
 WIDTH, HEIGHT = 1360, 1500  # tall enough that no pinned button bar covers a form

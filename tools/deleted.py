@@ -1,11 +1,11 @@
-"""Pytest plugin that runs tests with one permission check removed, for ``bench.permissions``."""
+"""Pytest plugin that runs tests with one permission check removed, for ``tools.permissions``."""
 
 from __future__ import annotations
 
 import os
 
-from bench.permission_lines import permission_lines
-from bench.permissions import ROOT, disable_check
+from tools.permission_lines import permission_lines
+from tools.permissions import ROOT, disable_check
 
 
 def pytest_collection_finish() -> None:

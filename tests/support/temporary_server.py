@@ -16,10 +16,11 @@ from pathlib import Path
 
 from playwright.sync_api import Page
 
-ROOT = Path(__file__).resolve().parent.parent
+from tests.support.commands import ROOT
+
 WAIT_S = 60
 START_S = 180  # creating the tables can take more than a minute on a busy computer
-PASSWORD = "a sturdy fence 42"  # noqa: S105 - of a server that lives for one run
+PASSWORD = "a sturdy fence 42"
 ARGUMENTS = ["--disable-gpu", "--disable-background-networking", "--no-first-run"]
 
 
@@ -40,9 +41,7 @@ def run_temporary_server(database: Path | None = None) -> Iterator[tuple[str, st
         environment = {**os.environ, "VAR_DIR": var}
         log = Path(var) / "server.log"
         with log.open("w") as out:
-            server = subprocess.Popen(  # noqa: S603 - our own command
-                command, cwd=ROOT, env=environment, stdout=out, stderr=out
-            )
+            server = subprocess.Popen(command, cwd=ROOT, env=environment, stdout=out, stderr=out)
         try:
             code = wait_for(log, r"/setup/\?code=(\S+)")
             wait_until_open(port)

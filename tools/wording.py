@@ -1,6 +1,6 @@
 """Draws random samples of user-facing text, for a reader to grade as natural, stilted or unclear.
 
-Run ``python -m bench.wording --seed 7``. It prints 50 texts each from the pages, the rules and the
+Run ``python -m tools.wording --seed 7``. It prints 50 texts each from the pages, the rules and the
 command help, with their locations. Values that the code inserts appear in braces.
 """
 

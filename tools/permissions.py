@@ -1,4 +1,4 @@
-"""Mutation test of permission checks: ``.venv/bin/python -m bench.permissions [--only TEXT]``.
+"""Mutation test of permission checks: ``.venv/bin/python -m tools.permissions [--only TEXT]``.
 
 Removes each permission check from the views and their querysets in turn, and runs the access matrix
 (``tests/support/matrix.py``) until a cell gives the wrong response. If none does, it runs the tests
@@ -27,7 +27,7 @@ from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
-from bench.permission_lines import MODELS, Line, permission_lines
+from tools.permission_lines import MODELS, Line, permission_lines
 
 ROOT = Path(__file__).resolve().parent.parent
 SURVIVED = "nobody misses it"
@@ -176,7 +176,7 @@ def _as_written(pattern: Any) -> Iterator[str]:
 
 
 def _run(tests: Iterable[str], deleted: str) -> str:
-    options = ["-q", "-x", "-m", "not very_slow", "-p", "bench.deleted", "-p", "no:cacheprovider"]
+    options = ["-q", "-x", "-m", "not very_slow", "-p", "tools.deleted", "-p", "no:cacheprovider"]
     ran = subprocess.run(  # noqa: S603 - our own tests
         [sys.executable, "-m", "pytest", *options, *tests],
         cwd=ROOT,

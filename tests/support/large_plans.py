@@ -1,15 +1,15 @@
-"""Generates benchmark plans of any size from an example plan."""
+"""Generates plans of any size from an example plan."""
 
 from __future__ import annotations
 
 from dataclasses import replace
-from pathlib import Path
 
 from planner.engine import plan_json
 from planner.engine.core.plan import Plan
 from planner.engine.schema import Interface, Node, Vm
+from tests.support.builders import EXAMPLES
 
-EXAMPLE = Path(__file__).resolve().parent.parent / "planner" / "examples" / "iscsi-6node-2022.json"
+EXAMPLE = EXAMPLES / "iscsi-6node-2022.json"
 
 
 def plan_of(nodes: int, vms: int) -> Plan:

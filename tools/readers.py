@@ -1,6 +1,6 @@
 """Fuzzes the readers of typed values. Only their own errors are allowed, and no slow input.
 
-Usage: python -m bench.readers [SECONDS] [SEED]
+Usage: python -m tools.readers [SECONDS] [SEED]
 """
 
 import json

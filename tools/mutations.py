@@ -1,6 +1,6 @@
 """Mutation test of a seeded sample of conditions, comparisons and arithmetic.
 
-    python -m bench.mutations --seed 1 --count 24 planner/engine/offers
+    python -m tools.mutations --seed 1 --count 24 planner/engine/offers
 
 It needs the file ``.coverage`` with a context for each test (see CONTRIBUTING.md). Each mutant is
 written to a copy of the repository, where the tests that execute its line run until one fails.

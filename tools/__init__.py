@@ -1,0 +1,1 @@
+"""Tools for developers. Run each one with ``.venv/bin/python -m tools.<name>``."""
