@@ -1,7 +1,4 @@
-"""A small and a large migration, each sold with two options, ordered and in its build.
-
-The yardstick is measured in another checkout, so this uses only what version 1.9.0 has too.
-"""
+"""A small and a large migration, each sold with two options, ordered and in its build."""
 
 import json
 import random
@@ -15,10 +12,8 @@ from planner.engine.core.plan import Plan
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.offers import offer_json
-from planner.engine.offers.schema import Price
 from planner.models import Plan as PlanRow, Team, User
 from planner.services.offers.options import save_as_option
-from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from tests.support.cluster_reports import report_bytes
@@ -31,7 +26,6 @@ from tests.support.vm_imports import add_export
 
 SERVERS = "Name,Cores,Memory GB,Price\nSmall,32,512,14000\nLarge,64,1024,26000\n"
 DONE_STEPS = 3
-OWN_LINES = 300
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,13 +97,3 @@ def sell(job: Job) -> Job:
     enter_stage(row=reloaded(row), stage="ordered", by=user)
     complete_steps(row, user, slice(DONE_STEPS))
     return replace(job, token=Path(client_link(row, user)).name)
-
-
-def add_own_lines(job: Job) -> Job:
-    prices = read_offer(current_offer(job.row)).prices
-    own_lines = [
-        Price(group="hardware", name=f"Part {number}", quantity={"A": 2}, unit_price_cents=6000)
-        for number in range(OWN_LINES)
-    ]
-    Order(job.row, job.user).revise(prices=(*prices, *own_lines))
-    return job
