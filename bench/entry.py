@@ -3,8 +3,6 @@
 Performs each task in a real Chromium against a server with an empty database, and finds fields and
 buttons by their visible labels. Each typed or selected value counts as a field. The browser counts
 every page load, and every click on a link, button, radio button, checkbox or fold. A task starts
-from tests.browser.consultant import TASKS, Hand
-from tests.browser.consultant import Hand, TASKS
 from the plan list, unless it has another starting point. Exits with status 1 if a task exceeds a
 limit.
 """
@@ -15,6 +13,7 @@ import sys
 
 from playwright.sync_api import sync_playwright
 
+from tests.browser.consultant import TASKS, Hand
 from tests.support.temporary_server import ARGUMENTS, WAIT_S, chromium, run_temporary_server, set_up
 
 # The wizard's defaults cover the rest: Windows Server 2025, iSCSI and four ports of 25 Gbit/s.
