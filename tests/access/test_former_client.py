@@ -26,7 +26,7 @@ from planner.web.parts.plan_access import may_see_revision
 from tests.services.test_validation_files import DATA, REPORT
 from tests.support.cluster_reports import report_bytes
 from tests.support.vm_imports import add_export
-from tests.web.build.test_progress import NODE, PLAN, a_line, a_record, a_step, upload
+from tests.web.build.test_steps import NODE, PLAN, a_line, a_record, a_step, upload
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cluster_reports_here")]
 

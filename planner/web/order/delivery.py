@@ -19,7 +19,7 @@ from planner.services.offers.storing import (
 )
 from planner.web.http.requests import PageRequest
 from planner.web.order.dates import DeliveryForm
-from planner.web.order.order_list import render_page
+from planner.web.order.order import render_page
 from planner.web.parts.forms.delivery_day import check_delivery
 from planner.web.parts.plan_access import open_plan, plan_page
 

@@ -15,7 +15,7 @@ from planner.services.offers.new_dates import OutdatedDatesError, send_dates, un
 from planner.web.http.rate_limits import limits_documents
 from planner.web.http.requests import PageRequest
 from planner.web.order.dates import NewDatesForm
-from planner.web.order.order_list import render_page
+from planner.web.order.order import render_page
 from planner.web.parts.downloads import start_download
 from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page, recoverable_text_page
 from planner.web.proposal.send import proposal_or_404

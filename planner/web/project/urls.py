@@ -3,7 +3,6 @@
 from django.urls import path
 
 from planner.web.project import (
-    access,
     alignment,
     assumption_review,
     closing,
@@ -18,6 +17,7 @@ from planner.web.project import (
     overview,
     project_owner,
     restore_document,
+    share,
     share_links,
     suggested_changes,
     templates,
@@ -47,19 +47,19 @@ urlpatterns = [
     path("history/<int:number>/restore/", history.restore, name="plan-history-restore"),
     path("diagrams/all.drawio", diagrams.download_drawio, name="plan-diagrams-drawio"),
     path("diagrams/<slug:picture>.svg", diagrams.download_svg, name="plan-diagram-svg"),
-    path("access/", access.page, name="plan-access"),
+    path("access/", share.page, name="plan-access"),
     path("access/move/", management.move, name="plan-access-move"),
     path("access/owner/", project_owner.change, name="plan-access-owner"),
-    path("access/same-client/", access.same_client, name="plan-access-same-client"),
-    path("access/leave/", access.leave_plan, name="plan-access-leave"),
-    path("access/<int:guest>/", access.change_guest, name="plan-access-guest"),
-    path("access/<int:guest>/remove/", access.remove_guest, name="plan-access-guest-remove"),
+    path("access/same-client/", share.same_client, name="plan-access-same-client"),
+    path("access/leave/", share.leave_plan, name="plan-access-leave"),
+    path("access/<int:guest>/", share.change_guest, name="plan-access-guest"),
+    path("access/<int:guest>/remove/", share.remove_guest, name="plan-access-guest-remove"),
     path(
         "access/invitations/<int:invitation>/withdraw/",
-        access.withdraw_invitation,
+        share.withdraw_invitation,
         name="plan-access-guest-withdraw",
     ),
-    path("access/links/", access.create_link, name="plan-access-links"),
+    path("access/links/", share.create_link, name="plan-access-links"),
     path("access/links/<int:link>/", share_links.link_page, name="plan-access-link"),
     path(
         "replies/<int:clientreply>/review/", assumption_review.page, name="plan-assumption-review"

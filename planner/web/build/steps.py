@@ -151,7 +151,7 @@ def _render_steps(
         "files": files,
         "built_from": built_from if built_from < row.version else None,
     }
-    return render(request, "build/progress.html", context)
+    return render(request, "build/steps.html", context)
 
 
 def _wave_notices(row: PlanRow, task: Task, tasks: list[Task]) -> dict[str, object]:

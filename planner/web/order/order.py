@@ -97,7 +97,7 @@ def render_page(
     }
     if status and dates:
         context |= dates_context(request, opened, dates, delivery_form)
-    return render(request, "order/order_list.html", context)
+    return render(request, "order/order.html", context)
 
 
 def _heading(job: Job, goods: str, dates: Calendar | None) -> str:

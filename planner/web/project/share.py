@@ -93,7 +93,7 @@ def _share_page(
         context |= {"may": teams.GUEST_ROLE_WORDS[role_of(opened.row)], "sees": teams.GUEST_SEES}
     else:
         context |= _member_context(request, opened)
-    return render(request, "project/access.html", context)
+    return render(request, "project/share.html", context)
 
 
 def _member_context(request: PageRequest, opened: OpenedPlan) -> dict[str, object]:
