@@ -90,7 +90,7 @@ def test_no_date_format_uses_a_flag_that_windows_rejects():
 def test_pango_library_and_advice_suit_the_system(monkeypatch, platform, suffix, advice):
     monkeypatch.setattr(sys, "platform", platform)
 
-    libraries = runpy.run_path(str(PACKAGE / "documents/pdf/libraries.py"))
+    libraries = runpy.run_path(str(PACKAGE / "engine/documents/pdf/libraries.py"))
 
     assert libraries["LIBRARY"].endswith(suffix)
     assert advice in libraries["PANGO_MISSING"]

@@ -38,7 +38,8 @@ def run(tmp_path, monkeypatch):
         module = tmp_path / f"body_{name}.py"
         module.write_text(
             f"import sys; sys.path.insert(0, {str(sandbox.ROOT)!r})\n"
-            f"from planner import sandbox as child\n\ndef work(request):\n    {BODIES[name]}\n\n"
+            "from planner.engine import sandbox as child\n\n"
+            f"def work(request):\n    {BODIES[name]}\n\n"
             "child.serve(work)\n"
         )
         monkeypatch.setattr(sandbox, "ROOT", tmp_path)
@@ -87,7 +88,7 @@ def test_exceeding_memory_limit_raises_out_of_memory_error(run):
 @pytest.mark.parametrize(("kib", "mib"), [(900_000, 878.90625), (2_000_000, 1024)])
 def test_lower_of_inherited_and_requested_memory_limit_applies(kib, mib):
     code = (
-        "import resource; from planner import sandbox; sandbox.limit_process(1024, 1); "
+        "import resource; from planner.engine import sandbox; sandbox.limit_process(1024, 1); "
         "print(*(each / 2**20 for each in resource.getrlimit(resource.RLIMIT_AS)))"
     )
     command = f'ulimit -v {kib}; exec "$0" -c "$1"'
@@ -114,7 +115,7 @@ def test_sleeping_subprocess_is_stopped_at_time_limit(run):
 
 def test_cpu_time_limit_ends_busy_subprocess_without_help_from_parent_process(tmp_path):
     """If the parent is killed, the subprocess's own CPU time limit must still end it."""
-    code = "from planner import sandbox; sandbox.limit_process(1024, 1)\nwhile True: pass"
+    code = "from planner.engine import sandbox; sandbox.limit_process(1024, 1)\nwhile True: pass"
 
     ended = subprocess.run([sys.executable, "-c", code], cwd=sandbox.ROOT, timeout=30, check=False)
 
@@ -137,7 +138,7 @@ def test_timeout_also_kills_children_of_subprocess(run, tmp_path):
 def test_busy_subprocess_cleans_up_and_exits_when_parent_is_killed(tmp_path):
     (tmp_path / "orphan.py").write_text(
         f"import os, pathlib, sys; sys.path.insert(0, {str(sandbox.ROOT)!r})\n"
-        "from planner import sandbox\n"
+        "from planner.engine import sandbox\n"
         "def work(request):\n"
         "    pathlib.Path('note').write_text(f'{os.getpid()} {os.getenv(\"TMPDIR\")}')\n"
         "    os.kill(os.getppid(), 9)\n"
@@ -145,7 +146,7 @@ def test_busy_subprocess_cleans_up_and_exits_when_parent_is_killed(tmp_path):
         "sandbox.serve(work)\n"
     )
     code = (
-        f"from planner import sandbox; sandbox.ROOT = {str(tmp_path)!r}; "
+        f"from planner.engine import sandbox; sandbox.ROOT = {str(tmp_path)!r}; "
         "sandbox.run('orphan', b'', sandbox.Limits(seconds=30))"
     )
 

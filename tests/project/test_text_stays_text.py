@@ -291,13 +291,13 @@ def test_calendar_summary_preserves_text_without_injecting_events(text):
 
 # Functions that write an output format, and the only module that may call each, if any.
 WRITERS = {
-    "csv.writer": "importers/table_export.py",
+    "csv.writer": "engine/importers/table_export.py",
     "csv.DictWriter": "",
-    "write_string": "importers/table_export.py",
+    "write_string": "engine/importers/table_export.py",
     "write_row": "",
-    "docx.Document": "documents/word/writer.py",
-    "EmailMessage": "services/mail.py",
-    "content_disposition_header": "web/http.py",
+    "docx.Document": "engine/documents/word/writer.py",
+    "EmailMessage": "services/background/mail.py",
+    "content_disposition_header": "web/http/requests.py",
     "mark_safe": "",
 }
 

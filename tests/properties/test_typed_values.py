@@ -19,7 +19,7 @@ TYPED_PER_CLUSTER = 4
 PARTS_OF_SERVERS = ("drives", "drive_media", "hba_ports", "hba_cards")
 DESIGN_IN_ORDER = """
 import sys
-from planner import plan_json
+from planner.engine import plan_json
 from tests.support.clusters import any_cluster
 plans = {seed: any_cluster(int(seed)) for seed in sys.argv[1:]}
 for seed in sorted(plans):

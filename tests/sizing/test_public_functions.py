@@ -27,7 +27,7 @@ def test_quick_start_and_size_functions_run_without_django_settings():
     program = f"""
 import json, os
 os.environ.pop("DJANGO_SETTINGS_MODULE", None)
-from planner import rules
+from planner.engine import rules
 from clusterwright import size
 from planner.engine.designer.quick_start import quick_start
 plan = quick_start({ANSWERS!r})

@@ -56,7 +56,7 @@ FONTS = [
 OURS = [ROOT / each for each in ("planner", "templates", "static", "tests", "pyproject.toml")]
 PRESSED = """
 import sys
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.documents.pdf.process import render
 from tests.documents.pdf.hostile import info
 plan = plan_json.loads(sys.stdin.buffer.read())

@@ -18,7 +18,7 @@ from tests.documents.conftest import INFO, ISSUED, example
 
 DRAWN = """
 import hashlib, sys
-from planner import plan_json
+from planner.engine import plan_json
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.pdf.typesetter import Typesetter
 from planner.engine.documents.printing import make_build_plan

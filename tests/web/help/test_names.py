@@ -23,12 +23,14 @@ NAMED = {
     *("b", "label", "legend", "option", "span", "strong", "summary", "th"),
 }
 MODULES = (
-    *("web/**/*.py", "core/*.py", "schema/*.py", "models/*.py", "analysis/failures/effects.py"),
-    *(
-        "change_plan/model.py",
-        "recommendation/remedies/new_parts.py",
-        "templatetags/plan_pages.py",
-    ),
+    "web/**/*.py",
+    "models/*.py",
+    "templatetags/plan_pages.py",
+    "engine/core/**/*.py",
+    "engine/schema/*.py",
+    "engine/analysis/failures/effects.py",
+    "engine/change_plan/model.py",
+    "engine/recommendation/remedies/new_parts.py",
 )
 
 
