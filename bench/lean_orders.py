@@ -373,8 +373,8 @@ def main() -> int:
         return 0
     if arguments.against is None:
         return 0 if compare_prices(random) else 1
-    if not (arguments.against / "planner").is_dir():
-        parser.error(f"{arguments.against} is not a checkout of this project")
+    if not (arguments.against / "planner/engine").is_dir():
+        parser.error(f"{arguments.against} is not a checkout of version 2.0.0 or later")
     return 0 if compare_outcomes(random, outcomes_in(arguments.against, arguments.seed)) else 1
 
 

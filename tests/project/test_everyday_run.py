@@ -11,7 +11,7 @@ from tests.support.time_limits import GROUPS, corrected_count, limit_of
     ("test", "group"),
     [
         ("tests/web/test_page.py::test_syntax_is_highlighted", "ordinary"),
-        ("tests/web/wizard/test_page.py::test_step_is_saved", "wizard"),
+        ("tests/web/design/test_page.py::test_step_is_saved", "wizard"),
         ("tests/rules/test_quorum.py::test_votes", "results"),
         ("tests/rules/test_examples.py::test_price", "always"),
     ],
