@@ -49,7 +49,8 @@ def read_rows(plans):
     rows = {}
     for model, way in WAYS_TO_PLAN.items():
         columns = [e.name for e in model._meta.fields if not (e.is_relation or e.primary_key)]
-        rows[model] = list(model.objects.filter(**{f"{way}__in": plans}).values_list(way, *columns))
+        stored = model.objects.filter(**{f"{way}__in": plans}).order_by(way, "pk")
+        rows[model] = list(stored.values_list(way, *columns))
     return rows
 
 

@@ -7,7 +7,7 @@ import pytest
 
 
 @pytest.mark.parametrize(
-    "module", ["acceptance.test_cases", "change_steps", "build_steps.kept_hosts.stages"]
+    "module", ["acceptance.test_cases", "change_steps", "build_steps.migration.kept_hosts.stages"]
 )
 def test_module_can_be_imported_first(module):
     command = [sys.executable, "-c", f"import planner.engine.documents.{module}"]

@@ -93,7 +93,9 @@ def test_empty_database_migrates_to_replaced_migration(no_tables):
 
 
 @pytest.mark.very_slow
+@pytest.mark.filterwarnings("ignore:Could not rename content type")
 def test_new_database_migrates_back_and_forth(no_tables):
+    """Going back into the squashed migration leaves a renamed model's unused content type."""
     run_migrate()
     schema, records = read_schema(), recorded_migrations()
 
