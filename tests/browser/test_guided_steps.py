@@ -9,7 +9,12 @@ from planner.engine.documents.build_progress import all_tasks
 from tests.browser.conftest import sideways_px, sign_in
 from tests.support.jobs import job_at
 
-pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
+pytestmark = [
+    pytest.mark.browser,
+    pytest.mark.very_slow,
+    pytest.mark.django_db(transaction=True),
+    pytest.mark.usefixtures("stub_proposal_pdf"),
+]
 
 DISPLAYED_LINES = "code => code.clientHeight / parseFloat(getComputedStyle(code).lineHeight)"
 

@@ -17,7 +17,11 @@ from tests.support.kept_hosts import one_kept_host
 from tests.support.released_proposals import release_offer
 from tests.support.stored import now
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [
+    pytest.mark.browser,
+    pytest.mark.django_db(transaction=True),
+    pytest.mark.usefixtures("stub_proposal_pdf"),
+]
 
 VLAN = "[name='networks-0-vlan']"
 

@@ -51,9 +51,8 @@ def outcome(deal):
 
 
 @pytest.mark.usefixtures("stub_proposal_pdf")
-def test_upgrade_records_each_kind_of_order(team, alice, monkeypatch, settings):
+def test_upgrade_records_each_kind_of_order(team, alice, settings):
     settings.MIGRATION_MODULES = {}
-    monkeypatch.setattr("planner.services.background.worker.print_next_answer", lambda: False)
     names = [
         "declined",
         "withdrawn",

@@ -15,9 +15,8 @@ def pytest_configure(config):
 
 
 @pytest.fixture(autouse=True)
-def _without_pdfs(stub_proposal_pdf, monkeypatch):
-    """Print neither proposals nor the pages that record the client's answers."""
-    monkeypatch.setattr("planner.services.background.worker.print_next_answer", lambda: False)
+def _without_pdfs(stub_proposal_pdf):
+    """No test of the orders opens a PDF."""
 
 
 @pytest.fixture

@@ -17,7 +17,7 @@ from tests.support.printed_jobs import migration
 from tests.support.projects import a_running_project
 from tests.web.design.pages import browser_of, visit
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 
 CERTIFIED = {"certification": "server certified, NIC certified, array certified"}
 

@@ -24,7 +24,7 @@ from tests.support.projects import a_running_project, reloaded
 from tests.support.running import running_cluster
 from tests.web.design.pages import browser_of
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 
 COUNTING_PAGES = (
     *("plan", "plan-wizard-result", "plan-findings", "plan-questions", "plan-proposal"),

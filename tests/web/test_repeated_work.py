@@ -37,7 +37,7 @@ from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
 from tests.web.design.pages import browser_of, visit
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 
 MIGRATION = {"client": "Fabrikam", "scenario": "vmware_migration", "nodes": 4}
 

@@ -36,7 +36,7 @@ from tests.support.requests import (
     with_second_site,
 )
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 BACKUP = ("backup_server", "backup_licenses")
 
 

@@ -27,7 +27,7 @@ from tests.support.requests import (
     with_second_site,
 )
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 OWN_LINES = (
     own_line("licences", "Windows Server 2025 User CAL", quantity={"A": 60}),
     own_line("licences", "Remote Desktop User CAL", quantity={"A": 40}),

@@ -13,7 +13,7 @@ from tests.support.waves import import_export
 from tests.support.world import wanted
 from tests.web.design.pages import STEPS
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 
 
 @pytest.fixture

@@ -21,7 +21,7 @@ from tests.support.pages import form_data
 from tests.support.requests import own_line, prices_with, request_for
 from tests.web.design.pages import visit
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 BUDGET = "987,654"
 TYPED = {
     "concern": "slow_storage",

@@ -26,7 +26,7 @@ from tests.support.pages import form_data
 from tests.support.projects import a_running_project, reloaded, save, with_node
 from tests.web.links.test_shared_proposal import ORDER, text_of
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 
 MORE_MEMORY = with_node("HD-HV2", memory_gib=384)
 
