@@ -14,8 +14,9 @@ import pytest
 from tests.access.machine import AccessMachine
 from tests.access.office import WEBHOOK_HOST
 from tests.second_week.action_counts import PROPERTY
+from tests.support.generated import count_cases
 
-SEQUENCES = int(os.environ.get("TEST_ACCESS", "3"))
+SEQUENCES = int(os.environ.get("TEST_ACCESS") or count_cases(3, sample=2))
 SEEDS = [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, SEQUENCES))]
 
 

@@ -21,6 +21,7 @@ from tests.agreement.documents import rows
 from tests.agreement.extras import Job, design, stored
 from tests.agreement.phrases import number
 from tests.support.details import second_cluster
+from tests.support.generated import count_cases
 from tests.support.projects import reloaded, save
 from tests.support.purchases import answered
 from tests.support.requests import SECOND_SITE
@@ -51,6 +52,7 @@ EXCLUSIONS = {
     "windows_cals": "windows server c",
 }
 JOBS = ("new_cluster", "hyper_v_migration", "replacement", "in_place")
+SEED_COUNT = count_cases(4, sample=2)  # for the tests that alternate between the first two jobs
 
 
 def mixed(plan, chance):
@@ -135,7 +137,7 @@ def sell_some(job, needs, chance):
 
 
 @pytest.mark.sampled(1)
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", range(count_cases(12, sample=len(JOBS))))
 def test_one_design_agrees_before_and_after_the_order(team, alice, seed):
     chance = random.Random(seed)  # noqa: S311 - no secret
     job = Job(stored(mixed(design(JOBS[seed % len(JOBS)]), chance), team, alice), alice)
@@ -153,7 +155,7 @@ def test_one_design_agrees_before_and_after_the_order(team, alice, seed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(20, 24))
+@pytest.mark.parametrize("seed", range(20, 20 + SEED_COUNT))
 def test_options_share_the_answers_and_order_their_own_purchases(team, alice, seed):
     chance = random.Random(seed)  # noqa: S311 - no secret
     first = stored(design(JOBS[seed % 2]), team, alice)
@@ -173,7 +175,7 @@ def test_options_share_the_answers_and_order_their_own_purchases(team, alice, se
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(30, 34))
+@pytest.mark.parametrize("seed", range(30, 30 + SEED_COUNT))
 def test_orders_of_several_clusters_add_up_to_the_proposal(team, alice, seed):
     chance = random.Random(seed)  # noqa: S311 - no secret
     other = second_cluster(team, alice, mixed(design(JOBS[seed % 2]), chance))
@@ -191,7 +193,7 @@ def test_orders_of_several_clusters_add_up_to_the_proposal(team, alice, seed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(40, 44))
+@pytest.mark.parametrize("seed", range(40, 40 + SEED_COUNT))
 def test_later_change_and_another_client_buy_none_of_it(web, team, alice, seed):
     chance = random.Random(seed)  # noqa: S311 - no secret
     built = Job(stored(mixed(design(JOBS[seed % 2]), chance), team, alice), alice)
