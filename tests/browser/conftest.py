@@ -11,6 +11,7 @@ from axe_playwright_python.sync_playwright import Axe
 from django.contrib.staticfiles.handlers import StaticFilesHandler
 from django.test import Client
 from django.urls import reverse
+from playwright.sync_api import expect
 from pytest_django.live_server_helper import LiveServer
 
 from planner.models import User
@@ -29,6 +30,8 @@ ARGUMENTS = [
     # No page lives long enough to profit from optimized code or from collecting garbage early.
     "--js-flags=--no-opt --no-maglev --min-semi-space-size=32 --single-threaded-gc",
 ]
+TIMEOUT_MS = 60_000  # Only a failing test waits this long, so it can allow for a slow computer.
+expect.set_options(timeout=TIMEOUT_MS)
 CACHE_SECONDS = 10**9  # The server's date can be years behind the browser's.
 
 # htmx logs these when a newer request replaces an older one. A real failure has more text.
@@ -84,7 +87,7 @@ def page(request, browser, live_server):
         viewport={"width": 1440, "height": 900},
         accept_downloads=True,
     )
-    context.set_default_timeout(15_000)
+    context.set_default_timeout(TIMEOUT_MS)
     page = context.new_page()
     complaints = []
     page.on("console", lambda m: complaints.append(m.text) if m.type == "error" else None)
@@ -98,7 +101,7 @@ def page(request, browser, live_server):
 def scripted(browser, live_server):
     """Yield a browser page with JavaScript enabled."""
     context = browser.new_context(base_url=live_server.url)
-    context.set_default_timeout(15_000)
+    context.set_default_timeout(TIMEOUT_MS)
     yield context.new_page()
     context.close()
 

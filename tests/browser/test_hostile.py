@@ -53,7 +53,7 @@ def test_injected_scripts_do_not_run_on_any_page(scripted, plan, alice):
         answer = client.get(address)
         if answer.status_code != 200 or not answer["Content-Type"].startswith("text/html"):
             continue
-        scripted.goto(address, timeout=60_000)  # This plan's print view is huge.
+        scripted.goto(address)
         shown += "&lt;script&gt;hostile=1" in answer.text
         if any(frame.evaluate(f"!!({RAN})") for frame in scripted.frames):
             found.append(address)

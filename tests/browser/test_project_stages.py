@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from planner.services.background import worker
-from tests.browser.conftest import barriers, sign_in
+from tests.browser.conftest import TIMEOUT_MS, barriers, sign_in
 from tests.browser.consultant import (
     FIRST,
     TWO_OPTIONS,
@@ -31,7 +31,7 @@ def phone(browser, live_server):
     """Yield a phone-sized page for visitors who have no account."""
     size = {"width": 390, "height": 844}
     context = browser.new_context(base_url=live_server.url, viewport=size, has_touch=True)
-    context.set_default_timeout(15_000)
+    context.set_default_timeout(TIMEOUT_MS)
     yield context.new_page()
     context.close()
 

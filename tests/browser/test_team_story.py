@@ -10,7 +10,7 @@ from planner.engine.documents.optional_chapters import CHAPTERS
 from planner.models import User
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from tests.browser.conftest import sign_in
+from tests.browser.conftest import TIMEOUT_MS, sign_in
 from tests.browser.walk import fill, open_link_form, press
 from tests.conftest import PASSWORD
 from tests.support.builders import example
@@ -23,7 +23,7 @@ def others(browser, live_server):
     """Yield two more browser pages: one for a new member and one for a visitor with no account."""
     contexts = [browser.new_context(base_url=live_server.url) for _ in range(2)]
     for each in contexts:
-        each.set_default_timeout(15_000)
+        each.set_default_timeout(TIMEOUT_MS)
     yield [each.new_page() for each in contexts]
     for each in contexts:
         each.close()

@@ -7,7 +7,7 @@ from django.urls import reverse
 
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from tests.browser.conftest import barriers, sign_in
+from tests.browser.conftest import TIMEOUT_MS, barriers, sign_in
 from tests.browser.walk import fill, press
 from tests.support.builders import a_network, a_node, a_plan
 
@@ -31,7 +31,7 @@ def network(row):
 def colleague(browser, live_server):
     """Yield a page in a separate browser session for the second user."""
     context = browser.new_context(base_url=live_server.url)
-    context.set_default_timeout(15_000)
+    context.set_default_timeout(TIMEOUT_MS)
     yield context.new_page()
     context.close()
 
