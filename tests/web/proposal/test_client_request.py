@@ -21,7 +21,7 @@ from tests.support.pages import form_data
 from tests.support.requests import own_line, prices_with, request_for
 from tests.web.design.pages import visit
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = pytest.mark.django_db
 BUDGET = "987,654"
 TYPED = {
     "concern": "slow_storage",
@@ -152,6 +152,7 @@ def test_approval_outlasts_only_an_unstated_budget(job, team, values, stays):
     assert (status_of(job.first.project).approval == approved.approval) == stays
 
 
+@pytest.mark.usefixtures("stub_proposal_pdf")
 def test_published_version_stays_current_after_an_unstated_budget(job):
     job.save_prices({})
     job.publish()
