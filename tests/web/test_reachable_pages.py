@@ -26,7 +26,7 @@ from tests.support.projects import a_bare_project, a_running_project, accept, re
 from tests.support.stored import now
 from tests.web.design.pages import IN_PROJECT_STEP, open_step
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = pytest.mark.django_db
 
 EDITABLE_FIELDS = Path(__file__).with_name("editable_fields.toml")
 TABLE_PATHS = "(requirements|servers|networks|storage|cluster)/(?!.*remove|choice|library|import).*"

@@ -24,7 +24,7 @@ from tests.support.purchases import answered
 from tests.support.requests import prepared, request_for, with_origins
 from tests.web.design.pages import open_step
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = pytest.mark.django_db
 SERVERS = "Name,Cores,Memory (GiB),Disks in use (GiB)\nfs1,8,32,900\napp1,4,16,200"
 
 

@@ -24,7 +24,7 @@ from tests.web.proposal.prices.test_markup import editor, names  # noqa: F401
 from tests.web.proposal.prices.test_quote import import_quote
 from tests.web.proposal.test_proposal import offer_of, price_names
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = pytest.mark.django_db
 
 SERVERS = "Item|Qty|Price\nServer|2|{}"
 

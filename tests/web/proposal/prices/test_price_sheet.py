@@ -19,7 +19,7 @@ from tests.support.projects import reloaded, save
 from tests.web.proposal.test_proposal import blockers
 from tests.web.proposal.test_running_cluster import draft_of
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ from tests.support.pages import form_data
 from tests.support.quotes import Review, cells, workbook
 from tests.web.proposal.test_proposal import offer_of
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = pytest.mark.django_db
 
 HEAD = "Description|Qty|Price|Ext Price\n"
 ITEMS = "Rack server|3|6500|19500\nMemory module|12|300|3600\n"
