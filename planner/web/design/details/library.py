@@ -2,9 +2,10 @@
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, cast
 from uuid import UUID
 
+from django import forms
 from django.contrib import messages
 from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
@@ -25,7 +26,6 @@ from planner.services.plans.designing import other_clusters
 from planner.services.plans.revisions import plan_as_of
 from planner.services.teams import library
 from planner.services.teams.library import LibraryItem, Wanted
-from planner.web.design.details.library_form import AddTemplateForm
 from planner.web.http.requests import PageRequest
 from planner.web.parts.grid.items import save_from_button
 from planner.web.parts.grid.sections import BY_SLUG
@@ -35,6 +35,32 @@ from planner.web.parts.plan_access import OpenedPlan, open_plan, plan_page, read
 OWNERS_NAMED = 3
 # plan section for each template type
 SECTION_OF_TEMPLATE = {"networks": "networks", "node": "nodes", "vm": "vms"}
+MAX_ADDED = 64
+
+
+class AddTemplateForm(forms.Form):
+    """Selects a template from the library to add to a plan, and the quantity."""
+
+    entry = forms.ModelChoiceField(
+        queryset=LibraryEntry.objects.none(), label="Template", empty_label=None
+    )
+    count = forms.IntegerField(
+        label="Quantity",
+        min_value=1,
+        max_value=MAX_ADDED,
+        initial=1,
+        help_text="The quantity applies only to node and VM templates.",
+    )
+
+    def __init__(self, data: Any = None, *, entries: QuerySet[LibraryEntry]) -> None:
+        super().__init__(data)
+        field = cast(forms.ModelChoiceField[LibraryEntry], self.fields["entry"])
+        field.queryset = entries
+        field.label_from_instance = _with_kind  # type: ignore[method-assign, assignment]  # Django's own way
+
+
+def _with_kind(entry: LibraryEntry) -> str:
+    return f"{entry.name} ({entry.kind_name})"
 
 
 @dataclass(frozen=True, slots=True)
