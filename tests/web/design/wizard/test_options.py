@@ -103,3 +103,13 @@ def test_message_says_that_only_the_details_reached_the_other_option(web, row, o
     page = open_step(web, row).apply(title="Depot", nodes=4)
 
     assert "This also changed the project details of option B." in page.text
+
+
+def test_step_offers_to_save_as_an_option_with_production_settings(web, row, settings):
+    """A condition that Django cannot evaluate is false in production, but true in other tests."""
+    [engine] = settings.TEMPLATES
+    settings.TEMPLATES = [engine | {"OPTIONS": engine["OPTIONS"] | {"string_if_invalid": ""}}]
+
+    page = web.get(reverse("plan-wizard", args=[row.code, "storage"]))
+
+    assert 'name="as_option"' in page.text
