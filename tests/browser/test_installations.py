@@ -99,14 +99,30 @@ def test_runserver_prints_a_pdf_and_reloads_with_its_worker(image, browser):
     assert "GET /s/(secret)/" in (image / "log").read_text()
 
 
-@pytest.mark.package
-def test_installed_package_runs_cli_and_serves_first_plan(tmp_path, browser):
+def wheel(programs, folder):
     """``build`` creates the wheel from the source distribution, so this tests both."""
+    run(programs / "pip", "install", "--quiet", "--target", folder / "tools", "build")
+    run(programs / "python", "-m", "build", "--outdir", folder, ROOT, cwd=folder / "tools")
+    [path] = folder.glob("*.whl")
+    return path
+
+
+def git_url(_programs, folder):
+    """Commit the files as they are now to a new repository, so that unsaved work is tested too."""
+    repository = folder / "clusterwright.git"
+    run("git", "init", "--quiet", "--bare", repository)
+    git = ("git", f"--git-dir={repository}", f"--work-tree={ROOT}")
+    run(*git, "add", "--all", cwd=ROOT)
+    run(*git, "-c", "user.name=Test", "-c", "user.email=test@example.org", "commit", "-m", "Test")
+    return f"git+{repository.as_uri()}"
+
+
+@pytest.mark.package
+@pytest.mark.parametrize("source", [wheel, git_url])
+def test_installed_package_runs_cli_and_serves_first_plan(tmp_path, browser, source):
     programs, outside = tmp_path / "env/bin", outside_checkout(tmp_path)
     run(sys.executable, "-m", "venv", programs.parent)
-    run(programs / "pip", "install", "--quiet", "--target", tmp_path / "tools", "build")
-    run(programs / "python", "-m", "build", "--outdir", tmp_path, ROOT, cwd=tmp_path / "tools")
-    run(programs / "pip", "install", "--quiet", "--no-compile", *tmp_path.glob("*.whl"))
+    run(programs / "pip", "install", "--quiet", "--no-compile", source(programs, tmp_path))
     command = programs / "clusterwright"
     plan = ROOT / "planner" / "examples" / "iscsi-2node-2025.json"
 
