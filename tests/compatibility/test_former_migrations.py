@@ -23,9 +23,11 @@ from planner.engine.core.paths import change_part
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.prices import total
 from planner.engine.offers.schedule import calendar
-from planner.engine.schema import Application, MaintenanceWindow, MigrationChoices
-from planner.models import Plan as PlanRow, Revision, User
+from planner.engine.schema import Application, Client, MaintenanceWindow, MigrationChoices
+from planner.models import ConvertedMove, Plan as PlanRow, Revision, User
+from planner.services.clients.client_choice import ClientChange
 from planner.services.documents.production import revision_content
+from planner.services.former_moves.conversion import convert_former_moves
 from planner.services.offers.drafts import draft
 from planner.services.offers.options import add_option
 from planner.services.offers.released import released_offer
@@ -34,6 +36,7 @@ from planner.services.plans.comparison import compare_revisions
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.searchable import write_searchable
+from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import plan_with
 from planner.services.plans.undo import restore_plan, restore_revision, revision_like, undo_save
 from planner.services.plans.verdicts import report_of
@@ -41,7 +44,7 @@ from planner.services.projects.project_dates import project_dates
 from planner.services.workload.moves import change_settings, stored_move
 from tests.second_week.person import Person
 from tests.support.progress import open_progress
-from tests.support.projects import release, reloaded
+from tests.support.projects import release, reloaded, save
 from tests.support.stored import now
 from tests.support.vm_imports import add_export
 
@@ -61,6 +64,7 @@ def rows(db):
             cursor.execute(statement)
     import_module("planner.migrations.0097_mark_separate_moves").mark_plans(apps, None)
     with time_machine.travel(RECORDED["time"]):
+        convert_former_moves(PlanRow.objects.all())
         yield {f"{row.title} {row.letter or 'A'}": row for row in PlanRow.objects.all()}
 
 
@@ -129,6 +133,8 @@ def test_confirmation_lasts_until_the_waves_change(rows, ann, name):
 
 def test_lapsed_confirmation_stays_lapsed(rows, ann):
     rows["Confirmed A"].moves.update(settings={"waves": {"first_day": "2027-05-06"}})
+    ConvertedMove.objects.all().delete()
+    convert_former_moves(PlanRow.objects.all())
 
     assert not draft_of(rows["Confirmed A"], ann).prepared.proposal.has_confirmed_waves
 
@@ -152,7 +158,7 @@ def test_settings_and_export_fill_in_the_plan(rows):
     assert (plan.vms[4].source.used_gib, plan.vms[4].source.together) == (360, ("disk quorum",))
 
 
-def test_saving_other_settings_keeps_those_of_an_unopened_plan(rows):
+def test_saving_other_settings_keeps_the_converted_ones(rows):
     change_settings(rows["Settings A"], lambda settings: replace(settings, owners={"vsan": "Ann"}))
 
     assert now(rows["Settings A"]).migration.method == "wac"
@@ -261,8 +267,25 @@ def test_live_waves_stay_in_the_window_that_was_entered_for_them(team, alice):
     row = create_plan(team=team, plan=plan, by=alice)
     row.moves.create(settings={"waves": {"first_day": "2040-04-07", "start_hour": 18}})
     PlanRow.objects.update(separate_move_until=1)
+    convert_former_moves(PlanRow.objects.all())
 
     starts = [wave.starts_at for wave in dated_tasks(now(row), None).waves]
 
     assert str(starts[0]) == "2040-04-07 18:00:00"
     assert {f"{start:%A %H}" for start in starts} == {"Saturday 18"}
+
+
+def test_plan_that_is_split_off_for_a_former_client_gets_its_own_migration(team, alice):
+    plan = quick_start({"scenario": "hyper_v_migration", "vms": "12 x 2/8/100"})
+    plan = replace(plan, migration=None, client=Client(name="Fabrikam"))
+    row = create_plan(team=team, plan=plan, by=alice)
+    row.moves.create(settings={"waves": {"days_to_return": 30}})
+    for_contoso = replace(plan, client=Client(name="Contoso"))
+    row = save(row, alice, lambda _: for_contoso, client_change=ClientChange.DIFFERENT)
+    PlanRow.objects.update(separate_move_until=row.version)
+    convert_former_moves(PlanRow.objects.all())
+
+    former = split_plan(row=reloaded(row), by=alice)
+
+    assert now(former).migration.rollback_days == 30
+    assert now(row).migration is None

@@ -24,4 +24,5 @@ def test_backup_with_a_migration_of_vms_is_upgraded(latest, team, alice, tmp_pat
 
     restore_backup(tmp_path / "backup.zip", replace=True)
 
-    assert PlanRow.objects.get().separate_move_until == row.version
+    restored = PlanRow.objects.get()
+    assert restored.separate_move_until == restored.converted_move.version == row.version

@@ -16,6 +16,7 @@ from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.schema import MigrationChoices
+from planner.services.former_moves.conversion import convert_former_moves
 from planner.services.plans.today import create_project
 from tests.support.clock import TODAY
 from tests.support.kept_hosts import one_kept_host
@@ -94,4 +95,5 @@ def store(project, team, user):
         waves = {"first_day": str(TODAY + timedelta(96)), "days_between": 14, "method": "wac"}
         row.moves.create(settings={"waves": waves})
         team.plans.update(separate_move_until=row.version)
+        convert_former_moves(team.plans.all())
     return row

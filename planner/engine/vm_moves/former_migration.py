@@ -1,29 +1,59 @@
-"""Stores a plan's conversion, and completes its earlier revisions with it."""
+"""Completes a plan from version 1.4.0 or earlier with the migration that was stored beside it."""
 
 import zlib
-from dataclasses import replace
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import cast
-
-from django.db import transaction
 
 from planner.engine import plan_json
 from planner.engine.analysis.placement.model import instance_names
 from planner.engine.core.plan import Plan
-from planner.engine.schema import FixedWave
+from planner.engine.schema import FixedWave, MaintenanceWindow, MigrationChoices, VmSource
 from planner.engine.vm_moves.choices import chosen_method
-from planner.models import ConvertedMove, Plan as PlanRow
-from planner.models.sections import MAX_CACHED_PLANS, content_key, plan_of
-from planner.services.former_moves.conversion import Conversion, convert
-from planner.services.outages import if_possible
-from planner.services.plans.former_files import lacks_migration
 
-CACHE_KEY = f"{__name__}.cache"  # on a row or a plan. Its dot keeps it from hiding an attribute.
+CACHE_KEY = f"{__name__}.cache"  # Its dot keeps it from hiding an attribute of the plan.
+MAX_CACHED_CONVERSIONS = 4
 
 
-def completed_plan(row: PlanRow, plan: Plan, number: int) -> Plan:
+@dataclass(frozen=True, slots=True)
+class FormerWave:
+    name: str
+    vms: tuple[str, ...]
+    day: str
+    downtime_hours: float
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Conversion:
+    """What the revisions from ``first_revision`` on lack. Earlier ones were for another client.
+
+    ``waves`` is empty unless somebody relies on them.
+    """
+
+    first_revision: int
+    sources: Mapping[str, VmSource] = field(default_factory=dict)
+    migration: MigrationChoices | None = None
+    window: MaintenanceWindow | None = None
+    copy_gb_per_hour: int | None = None
+    waves: tuple[FormerWave, ...] = ()
+
+
+@lru_cache(maxsize=MAX_CACHED_CONVERSIONS)
+def unpack_conversion(content: bytes) -> Conversion:
+    return plan_json.part_from_text(Conversion, zlib.decompress(content))
+
+
+def lacks_migration(plan: Plan) -> bool:
+    return not (plan.is_change or plan.migration or plan.work.waves or has_sources(plan))
+
+
+def has_sources(plan: Plan) -> bool:
+    return any(vm.source for vm in plan.vms)
+
+
+def completed_plan(plan: Plan, number: int, conversion: Conversion) -> Plan:
     """Return the same object for the same ``plan``, so that its analyses stay cached."""
-    conversion = conversion_of(row)
     if number < conversion.first_revision:
         return plan
     used_conversion, completed = vars(plan).get(CACHE_KEY, (None, plan))
@@ -31,28 +61,6 @@ def completed_plan(row: PlanRow, plan: Plan, number: int) -> Plan:
         completed = _completed(plan, conversion)
         vars(plan)[CACHE_KEY] = conversion, completed
     return cast(Plan, completed)
-
-
-def conversion_of(row: PlanRow) -> Conversion:
-    if CACHE_KEY not in vars(row):
-        record = ConvertedMove.objects.filter(plan=row).first() or _store_conversion(row)
-        vars(row)[CACHE_KEY] = bytes(record.content)
-    return _unpack(vars(row)[CACHE_KEY])
-
-
-def _store_conversion(row: PlanRow) -> ConvertedMove:
-    revision = row.revisions.get(number=row.separate_move_until)
-    conversion = convert(row, plan_of(content_key(revision.digests)))
-    content = zlib.compress(plan_json.compact(Conversion, conversion))
-    record = ConvertedMove(plan=row, version=revision.number, content=content)
-    with if_possible(), transaction.atomic():  # Another request may just have stored the same.
-        ConvertedMove.objects.bulk_create([record], ignore_conflicts=True)
-    return record
-
-
-@lru_cache(maxsize=MAX_CACHED_PLANS)
-def _unpack(content: bytes) -> Conversion:
-    return plan_json.part_from_text(Conversion, zlib.decompress(content))
 
 
 def _completed(plan: Plan, conversion: Conversion) -> Plan:

@@ -69,8 +69,10 @@ class Command(migrate.Command):
 def _complete_records() -> None:
     """Fill in what needs today's code, which a migration must not import."""
     # These load the rules, which would slow down a command that only inspects the migrations.
+    from planner.services.former_moves.conversion import convert_former_moves
     from planner.services.plans.hardware_rebuilding import rebuild_hardware
     from planner.services.plans.wave_records import fill_earlier_records
 
+    convert_former_moves(PlanRow._base_manager.all())  # first, because the others read the plans
     rebuild_hardware(PlanRow._base_manager.filter(has_outdated_hardware=True))
     fill_earlier_records()

@@ -10,10 +10,9 @@ from planner.engine.documents.proposal.dated_work import OptionWork
 from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.documents.proposal.wave_summary import planned_waves_of
 from planner.engine.vm_moves.choices import chosen_method
+from planner.engine.vm_moves.former_migration import Conversion, unpack_conversion
 from planner.engine.vm_moves.methods import METHODS
 from planner.models import Plan as PlanRow
-from planner.services.former_moves.completion import conversion_of
-from planner.services.former_moves.conversion import Conversion
 from planner.services.former_moves.settings import USUAL
 
 
@@ -24,7 +23,7 @@ def is_still_confirmed(proposal: Proposal, clusters: Sequence[PlanRow]) -> bool:
     """
     if not all(row.separate_move_until >= row.client_since for row in clusters):
         return False
-    conversions = [conversion_of(row) for row in clusters]
+    conversions = [unpack_conversion(bytes(row.converted_move.content)) for row in clusters]
     if proposal.offer.confirmed_waves != _former_digest(conversions):
         return False
     return all(_keeps_waves(work, conversions) for work in proposal.work.values())

@@ -1,9 +1,12 @@
 """Works out a plan's migration fields from the export and the settings that are stored with it."""
 
-from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+import zlib
+from dataclasses import replace
 from typing import get_args
 
+from django.db.models import F, QuerySet
+
+from planner.engine import plan_json
 from planner.engine.analysis.waves import MIB_PER_GIB
 from planner.engine.change_plan.new_cluster.fixed_waves import edited_waves
 from planner.engine.core.dates.maintenance_window import MAX_OPEN_MINUTES, MIN_HOURS, YEARS
@@ -13,36 +16,32 @@ from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.sources import with_sources
 from planner.engine.offers.offer_json import InvalidOfferError
 from planner.engine.offers.schema import Offer
-from planner.engine.schema import MaintenanceWindow, MigrationChoices, VmSource
+from planner.engine.schema import MaintenanceWindow, MigrationChoices
 from planner.engine.schema.migration import MAX_ROLLBACK_DAYS
 from planner.engine.schema.work import MAX_COPY_RATE, Weekday
+from planner.engine.vm_moves.former_migration import Conversion, FormerWave
 from planner.engine.vmware.existing_vms import ExistingVms, existing_vms
-from planner.models import Plan as PlanRow
+from planner.models import ConvertedMove, Plan as PlanRow
 from planner.services.former_moves.schedule import THURSDAY
 from planner.services.former_moves.settings import USUAL, WaveSettings, wave_settings
-from planner.services.former_moves.waves import FormerWave, former_period, former_waves
+from planner.services.former_moves.waves import former_period, former_waves
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.designing import is_committed
+from planner.services.plans.stored_plan import plan_with
 from planner.services.workload.import_vms import imported_vms
 from planner.services.workload.moves import stored_move
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Conversion:
-    """What the revisions from ``first_revision`` on lack. Earlier ones were for another client.
-
-    ``waves`` is empty unless somebody relies on them.
-    """
-
-    first_revision: int
-    sources: Mapping[str, VmSource] = field(default_factory=dict)
-    migration: MigrationChoices | None = None
-    window: MaintenanceWindow | None = None
-    copy_gb_per_hour: int | None = None
-    waves: tuple[FormerWave, ...] = ()
+def convert_former_moves(rows: QuerySet[PlanRow]) -> None:
+    """Store the conversion of each plan that has such a migration and no conversion yet."""
+    for row in rows.filter(separate_move_until__gte=F("history_from"), converted_move=None):
+        revision = row.revisions.get(number=row.separate_move_until)
+        conversion = _convert(row, plan_with(revision.digests))
+        content = zlib.compress(plan_json.compact(Conversion, conversion))
+        ConvertedMove.objects.create(plan=row, version=revision.number, content=content)
 
 
-def convert(row: PlanRow, plan: Plan) -> Conversion:
+def _convert(row: PlanRow, plan: Plan) -> Conversion:
     unchanged = Conversion(first_revision=row.client_since)
     if plan.is_change or plan.is_existing or plan.cluster.upgrade_from:
         return unchanged  # Its tasks never followed the Migration page.

@@ -1,7 +1,7 @@
 """Reproduces the waves that earlier versions showed, with their names, VMs and dates."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from itertools import islice
 
 from django.utils import timezone
@@ -16,6 +16,7 @@ from planner.engine.importers.vms.inventory import SourceVm
 from planner.engine.importers.vms.scenario import is_from_hyper_v
 from planner.engine.offers.schedule import calendar, scale_migration, with_dates
 from planner.engine.offers.schema import Offer
+from planner.engine.vm_moves.former_migration import FormerWave
 from planner.engine.vmware.costs import cores_billed
 from planner.models import Plan as PlanRow
 from planner.services.former_moves.groups import propose_groups
@@ -27,14 +28,6 @@ from planner.services.workload.moves import StoredMove
 
 MAX_NAMED = 2  # groups listed in a wave's name
 COPIED_IN_ADVANCE = ("wac", "guest")
-
-
-@dataclass(frozen=True, slots=True)
-class FormerWave:
-    name: str
-    vms: tuple[str, ...]
-    day: str
-    downtime_hours: float
 
 
 def former_waves(

@@ -7,11 +7,8 @@ from dataclasses import replace
 
 from planner.engine.core.editing.renaming import without_broken_references
 from planner.engine.core.plan import Plan
+from planner.engine.vm_moves.former_migration import has_sources, lacks_migration
 from planner.models import Plan as PlanRow
-
-
-def lacks_migration(plan: Plan) -> bool:
-    return not (plan.is_change or plan.migration or plan.work.waves or _has_sources(plan))
 
 
 def with_migration_kept(row: PlanRow, sent: Plan) -> Plan:
@@ -32,7 +29,7 @@ def with_migration_kept(row: PlanRow, sent: Plan) -> Plan:
 
 
 def with_sources_kept(row: PlanRow, sent: Plan) -> Plan:
-    if not _was_converted(row) or _has_sources(sent):
+    if not _was_converted(row) or has_sources(sent):
         return sent
     sources = {vm.name: vm.source for vm in row.document.vms}
     return replace(sent, vms=tuple(replace(vm, source=sources.get(vm.name)) for vm in sent.vms))
@@ -40,7 +37,3 @@ def with_sources_kept(row: PlanRow, sent: Plan) -> Plan:
 
 def _was_converted(row: PlanRow) -> bool:
     return row.separate_move_until >= row.client_since
-
-
-def _has_sources(plan: Plan) -> bool:
-    return any(vm.source for vm in plan.vms)

@@ -3,7 +3,7 @@
 import json
 import zlib
 from collections.abc import Callable
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from datetime import datetime
 from functools import lru_cache
 from typing import Any
@@ -85,10 +85,7 @@ def change_settings(row: PlanRow, change: Callable[[MoveSettings], MoveSettings]
     with transaction.atomic():
         locked_move = _lock_own_move(row)
         settings = change(_settings(locked_move))
-        # An option that nobody has opened since an upgrade still needs any former keys.
-        former_keys = locked_move.settings.keys() - {part.name for part in fields(MoveSettings)}
-        former = {key: locked_move.settings[key] for key in former_keys}
-        locked_move.settings = former | json.loads(plan_json.compact(MoveSettings, settings))
+        locked_move.settings = json.loads(plan_json.compact(MoveSettings, settings))
         locked_move.save(update_fields=["settings", "changed_at"])
 
 
