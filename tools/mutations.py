@@ -64,6 +64,9 @@ def main() -> None:
     parser.add_argument("paths", nargs="+", type=Path, help="modules or folders")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--count", type=int, default=24)
+    parser.add_argument(
+        "--since", metavar="COMMIT", help="mutate only lines that this commit lacks"
+    )
     parser.add_argument("--max-tests", type=int, help="the limit for everyday and for slow tests")
     parser.add_argument("--only", type=int, nargs="+", help="the numbers of mutants to repeat")
     options = parser.parse_args()
@@ -71,10 +74,8 @@ def main() -> None:
         parser.error("record the coverage first, as CONTRIBUTING.md describes")
     coverage = CoverageData(str(COVERAGE))
     coverage.read()
-    chance = random.Random(options.seed)  # noqa: S311 - no secret
     paths = [path.resolve().relative_to(ROOT) for path in options.paths]
-    candidates = list(_mutants(paths))
-    mutants = chance.sample(candidates, min(options.count, len(candidates)))
+    mutants = draw_mutants(paths, options.count, options.seed, options.since)
     everyday = _everyday_tests()
     with tempfile.TemporaryDirectory() as folder:
         copy = shutil.copytree(ROOT, Path(folder) / "copy", ignore=NOT_COPIED)
@@ -96,14 +97,30 @@ def main() -> None:
             print(f"{number} {result}: {mutant.path}:{mutant.line}: {change}", flush=True)
 
 
-def _mutants(paths: list[Path]) -> Iterator[Mutant]:
+def draw_mutants(paths: list[Path], count: int, seed: int, since: str | None) -> list[Mutant]:
+    candidates = list(_mutants(paths, _lines_at(since) if since else set()))
+    chance = random.Random(seed)  # noqa: S311 - no secret
+    return chance.sample(candidates, min(count, len(candidates)))
+
+
+def _lines_at(commit: str) -> set[str]:
+    """Return the lines of all modules at a commit, so that a line that only moved is not new."""
+    command = ["git", "grep", "-h", "", commit, "--", "*.py"]
+    source = subprocess.check_output(command, cwd=ROOT, text=True)  # noqa: S603 - reads our history
+    return {line.strip() for line in source.splitlines()}
+
+
+def _mutants(paths: list[Path], old_lines: set[str]) -> Iterator[Mutant]:
     for path in paths:
         for module in sorted(path.rglob("*.py")) if path.is_dir() else [path]:
-            tree = ast.parse(module.read_text())
+            source = module.read_text()
+            tree, lines = ast.parse(source), source.split("\n")
             functions = [node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)]
             executed = {node for function in functions for node in ast.walk(function)}
             for index, node in enumerate(ast.walk(tree)):
-                if node in executed and isinstance(node, ast.expr) and _swap_operator(node):
+                if node not in executed or not isinstance(node, ast.expr):
+                    continue
+                if lines[node.lineno - 1].strip() not in old_lines and _swap_operator(node):
                     yield Mutant(module, node.lineno, index)
 
 
