@@ -152,5 +152,5 @@ def test_documented_installation_needs_no_tag_and_works_in_private_repositories(
     hook, workflow = (each.text for each in examples(PAGE) if each.kind == "yaml")
 
     assert "rev: main" in hook
-    assert re.search(r"pipx install git\+https://[^@\s]+\n", workflow)
+    assert re.search(r"pip install git\+https://[^@\s]+\n", workflow)
     assert "actions: read" in workflow
