@@ -1,5 +1,6 @@
 """Helpers that extract form data from a page as a browser without JavaScript would submit it."""
 
+import re
 from html.parser import HTMLParser
 
 from lxml import html
@@ -119,6 +120,13 @@ def forms_of(response):
     parser = _Forms()
     parser.feed(response.content.decode())
     return parser.found
+
+
+def markup(response):
+    """Return a page's HTML as if its templates had no line breaks, for tests that search it."""
+    one_line = re.sub(r"\s*\n\s*", "\n", response.text)
+    one_line = re.sub(r"\n(?=>|</)|(<\w[^<>]*>)\n", r"\1", one_line)
+    return one_line.replace("\n", " ")
 
 
 def texts(response, xpath):
