@@ -125,7 +125,8 @@ def forms_of(response):
 def markup(response):
     """Return a page's HTML as if its templates had no line breaks, for tests that search it."""
     one_line = re.sub(r"\s*\n\s*", "\n", response.text)
-    one_line = re.sub(r"\n(?=>|</)|(<\w[^<>]*>)\n", r"\1", one_line)
+    one_line = re.sub(r"\n(?=>|</)", "", one_line)
+    one_line = re.sub(r"(<\w[^<>]*>)\n", r"\1", one_line)
     return one_line.replace("\n", " ")
 
 
