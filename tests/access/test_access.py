@@ -19,6 +19,7 @@ from tests.support.matrix import (
     select_cells,
     wrong_among,
 )
+from tests.support.pages import markup
 from tests.support.policy import DOORS, ROUTES
 
 pytestmark = pytest.mark.django_db
@@ -67,7 +68,7 @@ def test_viewer_post_gets_404_with_read_only_message(address, bob, team, sign_in
 
     assert page.status_code == 404
     assert "You have read-only access to this plan." in page.text
-    assert f'<a href="{address("plan")}">Open the plan</a>' in page.text
+    assert f'<a href="{address("plan")}">Open the plan</a>' in markup(page)
 
 
 def test_refused_form_input_is_restored_once_user_is_editor_again(address, bob, team, sign_in):

@@ -26,6 +26,7 @@ from planner.services.plans.revisions import revision_text
 from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.undo import restore_plan, restore_revision, undo_save
+from tests.support.pages import markup
 from tests.support.projects import a_running_project, reloaded, save, with_node
 from tests.support.running import running_cluster
 from tests.web.teams.test_templates import keep
@@ -141,7 +142,7 @@ def test_guest_of_today_learns_nothing_about_options(project, mallory, client):
     client.force_login(mallory)
 
     for address in ("/plans/", f"/plans/{today.code}/", f"/plans/{today.code}/history/"):
-        text = client.get(address).text
+        text = markup(client.get(address))
         assert str(option.code) not in text
         assert "ption A" not in text
 

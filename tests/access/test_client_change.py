@@ -33,7 +33,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan, visible_releases
 from planner.services.teams.audit_verification import first_broken_revision
 from tests.access.test_client_isolation import as_archive
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
 from tests.web.design.pages import open_step
 
@@ -352,7 +352,7 @@ def test_plan_import_applies_selected_client_change(row, web, choice, name, keep
 
     web.post(address, {"version": 1, "held": page.context["held"], "client-change": choice})
 
-    assert f'name="client-change" value="{choice}"' in page.text
+    assert f'name="client-change" value="{choice}"' in markup(page)
     assert (names(row), everything(row)) == ({name}, before if keeps else NOTHING)
 
 

@@ -24,7 +24,7 @@ from tests.conftest import PASSWORD
 from tests.support import world
 from tests.support.builders import a_plan
 from tests.support.matrix import cells
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 from tests.support.policy import ROUTES
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -87,7 +87,7 @@ def test_save_to_read_only_database_gets_503_with_cause(web, alice):
 
     alice.refresh_from_db()
     assert (page.status_code, fragment.status_code, alice.name) == (503, 503, "Alice")
-    assert "The database is read-only. Everything you saved earlier is safe." in page.text
+    assert "The database is read-only. Everything you saved earlier is safe." in markup(page)
     assert fragment.text == (
         "Your changes were not saved. The database is read-only. Your input is still on this page."
     )

@@ -16,11 +16,12 @@ from planner.engine.rules import check
 from planner.engine.sizing.restarts import restarts
 from planner.web.checks.capacity_answer import capacity_answer
 from planner.web.design.nodes.failure_chart import failure_chart
+from tests.support.pages import markup
 from tests.support.projects import a_project
 
 
 def text_of(web, name, row):
-    return strip_tags(web.get(reverse(name, args=[row.code])).text).replace("\u202f", " ")
+    return strip_tags(markup(web.get(reverse(name, args=[row.code])))).replace("\u202f", " ")
 
 
 @pytest.mark.parametrize(
@@ -48,7 +49,7 @@ def test_array_price_is_named_in_tb_and_its_former_name_in_tib_still_matches():
 def test_usable_capacity_of_each_option_reads_the_same_on_every_page(web, team, alice):
     for row in a_project(team, alice).values():
         storage = text_of(web, "plan-storage", row)
-        usable = re.search(r"usable([\d.]+ TB)", storage)[1]
+        usable = re.search(r"usable ?([\d.]+ TB)", storage)[1]
 
         summary = text_of(web, "plan-wizard-result", row)
         assert f"{usable} usable" in summary

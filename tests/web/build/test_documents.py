@@ -31,6 +31,7 @@ from planner.web.parts.document_response import document_name
 from tests.conftest import PASSWORD
 from tests.support.builders import a_plan
 from tests.support.jobs import open_page
+from tests.support.pages import markup
 from tests.support.projects import a_bare_project, accept, plans_of, release as release_proposal
 
 pytestmark = pytest.mark.django_db
@@ -114,7 +115,7 @@ def test_download_click_polls_job_and_then_starts_download(web, row, alice):
     assert "The download will start when the file is ready." in status.text
     assert poll(web, status).status_code == 204
     exports.store_document(jobs.claim_job(export), b"%PDF-")
-    finished = poll(web, status).text
+    finished = markup(poll(web, status))
     assert f'href="{url("plan-export", row, export.code)}" download data-start-download' in finished
     assert "hx-get" not in finished
 
@@ -135,7 +136,7 @@ def test_download_without_javascript_waits_on_meta_refresh_page(web, row):
 
     export = Export.objects.get()
     file = url("plan-export", row, export.code)
-    assert '<noscript><meta http-equiv="refresh" content="1">' in waiting.text
+    assert '<noscript><meta http-equiv="refresh" content="1">' in markup(waiting)
     exports.store_document(jobs.claim_job(export), b"%PDF-")
     assert f'content="0; url={file}"' in web.get(waiting.request["PATH_INFO"]).text
     assert web.post(url("plan-documents-make", row)).url == file
@@ -209,7 +210,7 @@ def test_chapter_selection_is_saved_and_recorded_in_next_release_but_not_earlier
     web, row, alice
 ):
     before = release_plan(row=row, by=alice, status="construction")
-    assert 'chapters" open' not in web.get(url("plan-documents", row)).text
+    assert 'chapters" open' not in markup(web.get(url("plan-documents", row)))
     chosen = ["", *(each for each in CHAPTERS if each != "storage")]
 
     web.post(url("plan-documents-make", row), {"kind": "build_plan", "chapters": chosen})
@@ -218,13 +219,12 @@ def test_chapter_selection_is_saved_and_recorded_in_next_release_but_not_earlier
     assert row.left_out == ["storage"]
     assert revision_content(row, 1)[1].left_out == ("storage",)
     exports.store_document(jobs.claim_job(Export.objects.get()), b"%PDF-")
-    page = web.get(url("plan-documents", row)).text
+    page = markup(web.get(url("plan-documents", row)))
     assert 'chapters" open' in page
-    assert 'value="storage"> Storage' in " ".join(page.split())
-    assert 'value="vms" checked> Virtual machines' in " ".join(page.split())
-    assert (
-        "<dt>Omitted chapters</dt><dd>Storage."
-        in web.get(url("plan-documents-release", row, 1)).text
+    assert 'value="storage">Storage' in page
+    assert 'value="vms" checked>Virtual machines' in page
+    assert "<dt>Omitted chapters</dt> <dd>Storage." in markup(
+        web.get(url("plan-documents-release", row, 1))
     )
     after = release_plan(row=row, by=alice, status="construction")
     assert (before.frozen["left_out"], after.frozen["left_out"]) == ([], ["storage"])
@@ -508,7 +508,7 @@ def test_kit_and_word_file_of_option_that_was_not_chosen_carry_the_warning(web, 
 
 
 def test_each_part_has_a_button_that_requests_a_document_of_its_own(web, row):
-    page = web.get(url("plan-documents", row)).text
+    page = markup(web.get(url("plan-documents", row)))
 
     for part in PARTS:
         assert f'name="kind" value="{part}"' in page

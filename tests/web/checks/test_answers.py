@@ -80,7 +80,7 @@ def test_review_names_a_problem_as_findings_does(web, team, alice):
     findings = open_page(web, "plan-findings", job_at("design", team, alice))
     titles = {text_of(entry.find("h2")) for entry in entries(findings)}
 
-    (resolved,) = findings.follow("Fix").texts("//p[starts-with(., 'Resolved: ')]")
+    (resolved,) = findings.follow("Fix").texts("//p[starts-with(normalize-space(), 'Resolved: ')]")
 
     names = resolved.removeprefix("Resolved: ").removesuffix(".").split("; ")
     assert RISK in names

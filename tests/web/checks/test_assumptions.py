@@ -53,7 +53,8 @@ def test_suggestions_are_collapsed_uncounted_and_kept_one_at_a_time(web, row):
     assert groups == {"The client's environment": 1, "Hardware and licenses": 2, "Design": 1}
     assert page.texts("//h1") == ["No questions are open"]
     assert page.texts("//details[not(@open)][form/@id='assumptions']/summary") == ["Suggestions"]
-    assert page.tree.xpath("//button[@name='confirm']/text()") == ["Keep"] * 4
+    buttons = page.tree.xpath("//button[@name='confirm']")
+    assert [each.xpath("normalize-space(text())") for each in buttons] == ["Keep"] * 4
 
 
 def test_kept_suggestion_counts_as_entered(confirm, row, alice):

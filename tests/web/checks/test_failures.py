@@ -22,7 +22,7 @@ from tests.support.builders import (
     an_interface,
     example,
 )
-from tests.support.pages import texts
+from tests.support.pages import markup, texts
 
 pytestmark = pytest.mark.django_db
 
@@ -78,7 +78,7 @@ def link(page, label):
 
 
 def offered(page):
-    return re.findall(r'<option value="([^"]+)"', page.text)
+    return re.findall(r'<option value="([^"]+)"', markup(page))
 
 
 def test_picker_has_a_group_for_every_kind_of_component():
@@ -140,7 +140,7 @@ def test_drawing_adds_to_selection_and_restores_selected_part(show):
     assert link(page, "Restore HV01") == "lose=witness&how=in-order"
     assert link(page, "Fail HV02") == "lose=node:HV01&lose=witness&lose=node:HV02&how=in-order"
     assert "HV01 and the witness have failed one at a time" in page.text
-    assert 'href="?lose=node:HV01&amp;lose=witness">Fail them at the same time<' in page.text
+    assert 'href="?lose=node:HV01&amp;lose=witness">Fail them at the same time<' in markup(page)
 
 
 def test_any_part_can_be_failed_and_restored_without_the_drawing(show):

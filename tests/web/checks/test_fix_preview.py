@@ -12,7 +12,7 @@ from planner.models import Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import example
 from tests.support.edits import edited
-from tests.support.pages import form_data, tab_url
+from tests.support.pages import form_data, markup, tab_url
 from tests.support.stored import now
 
 pytestmark = pytest.mark.django_db
@@ -41,7 +41,7 @@ def url(row):
 
 
 def text(answer):
-    return answer.content.decode()
+    return markup(answer)
 
 
 def apply(web, page):

@@ -16,7 +16,7 @@ from planner.engine.rules import check
 from planner.services.plans.today import create_project, plan_change
 from tests.support.builders import example
 from tests.support.jobs import open_page
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 from tests.support.projects import reloaded
 from tests.support.running import running_cluster
 
@@ -139,7 +139,7 @@ def answers_for_blanks(form):
 
 def answer_first_question(web, page):
     """Press the row's first button, or follow its link and fill in every form that it leads to."""
-    key, row_html = re.search(r'id="question-([^"]+)"(.*?)</li>', page.text, re.DOTALL).groups()
+    key, row_html = re.search(r'id="question-([^"]+)"(.*?)</li>', markup(page), re.DOTALL).groups()
     if button := re.search(r'<button [^>]*name="(\w+)" value="([^"]+)"', row_html):
         action = re.search(r'action="([^"]+)"[^>]* id="open-questions"', page.text)[1]
         web.post(action, form_data(page, "open-questions") | {button[1]: button[2]})

@@ -8,6 +8,7 @@ from django.urls import reverse
 from planner.engine.schema import CapacityPolicy
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan, a_vm
+from tests.support.pages import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -65,17 +66,17 @@ def test_node_links_toggle_node_failure_and_page_title_names_the_failed_node(pag
     page = page_of(cluster(a_vm("WEB", count=6, memory_gib=8, vcpus=2)), down="HV01")
 
     assert "after the failure of HV01</title>" in page.text
-    assert '<a id="node-1" href="?" aria-current="true">HV01</a>' in page.text
-    assert '<a id="node-2" href="?down=HV01&amp;down=HV02">HV02</a>' in page.text
+    assert '<a id="node-1" href="?" aria-current="true">HV01</a>' in markup(page)
+    assert '<a id="node-2" href="?down=HV01&amp;down=HV02">HV02</a>' in markup(page)
 
 
 def test_capacity_page_for_8000_vms_stays_under_size_limit(page_of):
     vms = (a_vm("VM-WITH-A-LONG-NAME", count=8000, memory_gib=4, vcpus=2),)
 
-    page = page_of(cluster(*vms, nodes=64, memory_gib=600), down="HV07")
+    page = markup(page_of(cluster(*vms, nodes=64, memory_gib=600), down="HV07"))
 
-    (drawing,) = re.findall(r'(?s)<section [^>]*"Your cluster">.*?</section>', page.text)
-    for part in (drawing, page.text.replace(drawing, "")):
+    (drawing,) = re.findall(r'(?s)<section [^>]*"Your cluster">.*?</section>', page)
+    for part in (drawing, page.replace(drawing, "")):
         assert len(part.encode()) < 60_000
         assert part.count("<") - part.count("</") < 1_500
 
@@ -83,4 +84,4 @@ def test_capacity_page_for_8000_vms_stays_under_size_limit(page_of):
 def test_next_page_link_keeps_failed_node_selection(page_of):
     page = page_of(cluster(a_vm("WEB", count=120, memory_gib=0.5)), down="HV01")
 
-    assert "down=HV01&amp;page=2" in page.text.split(">Next</a>")[0].rpartition("<a href=")[2]
+    assert "down=HV01&amp;page=2" in markup(page).split(">Next</a>")[0].rpartition("<a href=")[2]

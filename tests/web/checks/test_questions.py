@@ -33,7 +33,7 @@ from planner.web.parts.findings.question_list import form_topics, group_into_que
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import EXAMPLES, example
 from tests.support.owned import ARRAYS, owning
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 from tests.web.design.pages import Page, visit
 
 pytestmark = pytest.mark.django_db
@@ -398,8 +398,8 @@ def test_accepted_answers_create_revision_naming_respondent(ask, row, alice, sig
     assert [node.processor.dep for node in now.nodes] == [True, True, None]
     assert "Who cables the racks?\nEva (Network team, Jan, " in now.notes
     assert list(ClientQuestion.objects.values_list("revision", flat=True)) == [2, None, 3, 4]
-    assert "revision 2</a> by Alice" in page.text
-    assert "Declined by Alice" in page.text
+    assert "revision 2</a> by Alice" in markup(page)
+    assert "Declined by Alice" in markup(page)
     kinds = set(Event.objects.values_list("kind", flat=True))
     assert {"questions.accepted", "questions.declined", "questions.answered"} <= kinds
 
@@ -473,7 +473,7 @@ def test_answer_about_removed_vm_is_declined(ask, row, alice, sign_in, plan):
 
     review(web, row)
 
-    assert "Declined by Alice" in question_list(web, row).text
+    assert "Declined by Alice" in markup(question_list(web, row))
 
 
 def test_question_stays_open_when_respondent_does_not_know(client, ask, row, alice, sign_in):

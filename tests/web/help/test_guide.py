@@ -13,6 +13,7 @@ from planner.web.help.guide import Heading, as_page, user_guide
 from planner.web.help.help_links import SECTIONS, help_url
 from planner.web.parts.navigation import areas_of, trail_to
 from tests.support.builders import a_plan, example
+from tests.support.pages import markup
 
 MARKDOWN = """# Guide
 
@@ -131,7 +132,7 @@ def test_help_link_mapping_names_only_existing_routes_and_guide_sections():
     ],
 )
 def test_page_header_links_to_matching_guide_section(client, db, page, address):
-    assert f'<a href="{address}"' in client.get(page).content.decode()
+    assert f'<a href="{address}"' in markup(client.get(page))
 
 
 @pytest.mark.parametrize(

@@ -9,6 +9,7 @@ from planner.engine.rules import RULES, Level
 from planner.engine.rules.base import Rule
 from planner.engine.rules.facts import Source, fact
 from planner.web.help.rule_catalog import RuleFilterForm, subjects
+from tests.support.pages import markup
 
 
 def a_rule(rule_id, level, title="A title", facts=("X-01",)):
@@ -71,7 +72,7 @@ def test_every_rule_has_page_with_its_id_and_source(client, db, every):
             if (url := RULES[each].source.url)
             else RULES[each].source.title
         )
-        not in page.text
+        not in markup(page)
     ] == []
 
 

@@ -19,6 +19,7 @@ from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan, withdraw_release
 from tests.support.builders import example
+from tests.support.pages import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -69,7 +70,7 @@ def told(client):
 
     def text(release, data):
         file = SimpleUploadedFile("plan.pdf", data)
-        return client.post(reverse("verify-release", args=[release.code]), {"file": file}).text
+        return markup(client.post(reverse("verify-release", args=[release.code]), {"file": file}))
 
     return text
 

@@ -13,6 +13,7 @@ from planner.models import Guest, Plan as PlanRow, Role
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan
+from tests.support.pages import markup
 from tests.support.projects import a_bare_project, accept, plans_of, release
 
 pytestmark = pytest.mark.django_db
@@ -117,7 +118,7 @@ def test_plan_without_options_has_no_switcher(web, team, alice):
 def test_guest_is_warned_but_sees_no_other_option(sign_in, mallory, decided):
     Guest.objects.create(plan=decided["A"], user=mallory, role=Role.EDITOR)
 
-    page = sign_in(mallory).get(url("plan-documents", decided["A"])).text
+    page = markup(sign_in(mallory).get(url("plan-documents", decided["A"])))
 
     assert "Another option was chosen.</strong> Option A is read-only" in page
     assert str(decided["B"].code) not in page
@@ -156,4 +157,4 @@ def test_client_page_shows_the_accepted_option_with_its_stage(web, team, decided
     ((_, _, (line,)),) = page.context["groups"]
     assert (line.row.chosen_option, line.status.stage) == (decided["B"], "accepted")
     assert line.stage == "Accepted"
-    assert "option B</small>" in page.text
+    assert "option B</small>" in markup(page)

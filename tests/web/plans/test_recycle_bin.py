@@ -21,6 +21,7 @@ from planner.services.plans import recycle_bin
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
 from tests.support.builders import a_plan
+from tests.support.pages import markup
 from tests.support.projects import a_bare_project, accept, release
 
 
@@ -172,5 +173,5 @@ def test_confirmation_lists_every_option_and_the_acceptance(sign_in, team, alice
     page = web.get(url)
 
     assert "restore them with their 2 revisions" in page.text
-    assert "Option A: Harbour (1 revision)" in page.text
+    assert "Option A: Harbour (1 revision)" in markup(page)
     assert "The client has accepted this project." in page.text

@@ -20,7 +20,7 @@ from planner.services.workload.moves import stored_move
 from planner.services.workload.vm_uploads import request_reading
 from tests.support.exports import rvtools, vm_row
 from tests.support.jobs import open_page
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 from tests.support.projects import a_project, accept, release
 from tests.support.stored import now
 from tests.support.vm_imports import add_export
@@ -213,7 +213,7 @@ def test_guest_neither_changes_nor_hears_of_other_option(sign_in, alice, guest, 
 
     assert (fresh(shared).version, counts(project)) == (shared.version, [38, 58])
     for page in pages:
-        assert "option a " not in page.text.lower().replace(".", " ")
+        assert "option a " not in markup(page).lower().replace(".", " ")
         assert WARNING not in page.text
         assert str(shared.code) not in page.text
 
@@ -221,7 +221,7 @@ def test_guest_neither_changes_nor_hears_of_other_option(sign_in, alice, guest, 
 def test_option_is_not_shown_as_saved_by_editor_of_another_option(web, guest, project):
     change(project["B"], guest, ("notes",), "Mine")
 
-    assert f"by {guest}" not in web.get(reverse("plan", args=[project["A"].code])).text
+    assert f"by {guest}" not in markup(web.get(reverse("plan", args=[project["A"].code])))
 
 
 @pytest.mark.parametrize("name", ["plan", "plan-proposal", "plan-proposal-send"])
@@ -258,7 +258,7 @@ def test_stored_difference_stays_until_it_is_aligned(
 
     assert (now(project["B"]), counts(project)[0]) == (own, 38)
     assert page.redirect_chain[-1][0] == back
-    assert "(option B) <span" in page.text
+    assert "(option B) <span" in markup(page)
 
 
 def test_viewer_is_warned_but_not_offered_to_align(sign_in, team, bob, guest, project):

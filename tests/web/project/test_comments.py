@@ -16,7 +16,7 @@ from planner.services import comments
 from planner.services.background import comment_notifications
 from planner.services.plans.saving import create_plan, save_plan
 from tests.support.builders import a_network, a_nic, a_node, a_plan
-from tests.support.pages import tab_url
+from tests.support.pages import markup, tab_url
 from tests.support.projects import a_bare_project
 
 pytestmark = pytest.mark.django_db
@@ -91,7 +91,7 @@ def test_new_comment_is_attached_to_field_and_counted_as_unresolved(row, bob, al
     assert (made.section, made.subject, made.field) == ("networks", "networks/LAN", "vlan")
     assert PlanRow.objects.get().open_comments == {"networks": 1}
     web = web_of(alice)
-    assert ">1 comment</a>" in web.get(reverse("plan-networks", args=[row.code])).text
+    assert ">1 comment</a>" in markup(web.get(reverse("plan-networks", args=[row.code])))
     assert comments_link(web, row) == "1 open comment"
     assert "LAN: VLAN" in web.get(address(row)).text
     assert Event.objects.get().kind == "comment.made"

@@ -21,6 +21,7 @@ from planner.services.plans.verdicts import report_of
 from planner.services.releases import release_plan
 from planner.web.project.history import HistoryEntry
 from tests.support.builders import example
+from tests.support.pages import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -127,8 +128,8 @@ def test_comparison_clamps_or_defaults_invalid_revision_numbers(row, sign_in, al
 
 def test_latest_save_can_be_undone_from_history_page(row, sign_in, alice):
     web = sign_in(alice)
-    assert web.get(address("plan-history", row)).text.count("Undo<") == 1
-    assert web.get(address("plan-history-comparison", row, to=4)).text.count("Undo<") == 1
+    assert markup(web.get(address("plan-history", row))).count("Undo<") == 1
+    assert markup(web.get(address("plan-history-comparison", row, to=4))).count("Undo<") == 1
 
     history = address("plan-history", row)
     page = web.post(reverse("plan-undo", args=[row.code]), {"version": 4, "back": history})
@@ -142,8 +143,8 @@ def test_viewer_sees_no_undo_button_in_history(row, sign_in, bob):
     Membership.objects.filter(user=bob).update(role="viewer")
     web = sign_in(bob)
 
-    assert "Undo<" not in web.get(address("plan-history", row)).text
-    assert "Undo<" not in web.get(address("plan-history-comparison", row, to=4)).text
+    assert "Undo<" not in markup(web.get(address("plan-history", row)))
+    assert "Undo<" not in markup(web.get(address("plan-history-comparison", row, to=4)))
 
 
 def test_history_links_to_changes_since_last_release(row, sign_in, alice):

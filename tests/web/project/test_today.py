@@ -14,7 +14,7 @@ from planner.services.offers.first_offer import create_first_offer
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import plan_change
 from tests.support.faults import WITNESS, cluster_with
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 from tests.support.projects import (
     a_running_project,
     accept,
@@ -47,7 +47,7 @@ def outdated(project, alice):
 
 def test_lists_do_not_count_today_as_option(web, project):
     today, option = project
-    assert "Change: 2 nodes, iSCSI<" in web.get(reverse("plans")).text
+    assert "Change: 2 nodes, iSCSI<" in markup(web.get(reverse("plans")))
     overview = web.get(url("plan", today))
     assert [each.row for each in overview.context["options"]] == [option]
     assert str(option.code) in overview.context["next"].url

@@ -7,7 +7,7 @@ from planner.models import Guest, OfferDocument
 from planner.services.background import jobs
 from planner.services.documents import exports
 from tests.support.jobs import job_at, open_page
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 from tests.web.proposal.test_proposal import priced
 
 pytestmark = pytest.mark.django_db
@@ -25,7 +25,7 @@ def test_pdf_is_prerendered_on_page_open_but_not_after_save(web, row, proposal_u
     )
 
     assert f'hx-post="{proposal_url}prepare/"' in web.get(proposal_url).text
-    assert 'value="proposal" hx-post=' in web.get(f"{proposal_url}send/").text
+    assert 'value="proposal" hx-post=' in markup(web.get(f"{proposal_url}send/"))
     assert f"{proposal_url}prepare/" not in saved.text
 
 

@@ -15,7 +15,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import NotReleasedError, release_plan
 from tests.support.builders import EXAMPLES
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 from tests.support.projects import a_bare_project, release
 
 pytestmark = pytest.mark.django_db
@@ -203,13 +203,13 @@ def test_verification_page_says_release_was_withdrawn_but_does_not_show_the_reas
 ):
     release = release_plan(row=row, by=alice, status="approval")
     verify = reverse("verify-release", args=[release.code])
-    assert "Version 1 is valid" in client.get(verify).text
+    assert "Version 1 is valid" in markup(client.get(verify))
 
     sign_in(alice).post(page(row, "proposal-send-withdraw-plan", 1), {"because": "Wrong subnet"})
 
     assert releases.newest_release(row).standing == "withdrawn"
     client.logout()
-    text = client.get(verify).text
+    text = markup(client.get(verify))
     assert "Version 1 has been withdrawn" in text
     assert "Wrong subnet" not in text
 

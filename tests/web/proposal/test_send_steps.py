@@ -27,7 +27,7 @@ from planner.services.offers.drafts import Draft
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.teams.members import remove_member
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 from tests.support.projects import a_project, accept, current_status, plans_of
 from tests.web.proposal.test_proposal import price_names
 
@@ -173,7 +173,7 @@ def test_link_limit_leaves_version_unsent_and_is_explained(web, row, monkeypatch
 
     page = publish(web, row)
 
-    assert "Proposal version 1 has not been sent yet" in page.text
+    assert "Proposal version 1 has not been sent yet" in markup(page)
     sent = form_data(page, "create-link") | {"link": "yes"}
     told = web.post(url(row, "proposal-send-release"), sent, follow=True)
     assert "too many active links" in told.text

@@ -11,6 +11,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.plans.verdicts import settle_verdicts
 from planner.services.teams.team_policy import policy_of_team
 from tests.support.builders import example
+from tests.support.pages import markup
 
 pytestmark = pytest.mark.django_db
 RULE = "host.balanced-power-plan"  # yields a recommendation for the plan below
@@ -92,7 +93,7 @@ def test_stale_policy_form_does_not_overwrite_concurrent_change(sign_in, alice, 
 def test_editor_can_read_but_not_change_team_policy(sign_in, alice, bob, team):
     Membership.objects.filter(user=bob).update(role="editor")
     address = reverse("team-policy", args=[team.pk])
-    of_owner, of_editor = (sign_in(each).get(address).text for each in (alice, bob))
+    of_owner, of_editor = (markup(sign_in(each).get(address)) for each in (alice, bob))
 
     answer = sign_in(bob).post(address, {"volume_free_percent": "20"})
 

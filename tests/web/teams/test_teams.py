@@ -13,6 +13,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.teams import members, teams
 from planner.services.teams.teams import create_team
 from tests.support.builders import a_plan
+from tests.support.pages import markup
 
 PASSWORD = "a sturdy fence 42"
 CAROL = "carol@example.org"
@@ -58,9 +59,9 @@ def test_team_list_shows_only_users_own_teams(sign_in, team, mallory):
 
 
 def test_team_link_opens_only_team_or_else_list_of_teams(web, team, alice):
-    link = re.search(r'href="([^"]+)">Team</a>', web.get("/rules/").text)[1]
+    link = re.search(r'href="([^"]+)">Team</a>', markup(web.get("/rules/")))[1]
     assert web.get(link).url == f"/teams/{team.pk}/"
-    assert 'href="/teams/">Switch or create a team' in web.get(link, follow=True).text
+    assert 'href="/teams/">Switch or create a team' in markup(web.get(link, follow=True))
 
     create_team(name="Second", by=alice)
     assert web.get(link).url == "/teams/"
@@ -68,7 +69,7 @@ def test_team_link_opens_only_team_or_else_list_of_teams(web, team, alice):
 
 def test_every_page_in_team_menu_shows_menu_with_itself_marked(sign_in, team, bob):
     def menu(url):
-        return re.search(r'<nav class="team-menu".*?</nav>', web.get(url).text, re.DOTALL)[0]
+        return re.search(r'<nav class="team-menu".*?</nav>', markup(web.get(url)), re.DOTALL)[0]
 
     web = sign_in(bob)
     urls = re.findall(r'<li><a href="([^"]+)"', menu(f"/teams/{team.pk}/"))
@@ -80,10 +81,10 @@ def test_every_page_in_team_menu_shows_menu_with_itself_marked(sign_in, team, bo
 
 def test_webhooks_are_in_menu_only_for_owners_once_used(sign_in, team, alice, bob, settings):
     def is_listed(user):
-        return ">Webhooks</a>" in sign_in(user).get(f"/teams/{team.pk}/activity/").text
+        return ">Webhooks</a>" in markup(sign_in(user).get(f"/teams/{team.pk}/activity/"))
 
     assert not is_listed(alice)
-    assert '"page">Webhooks</a>' in sign_in(alice).get(f"/teams/{team.pk}/webhooks/").text
+    assert '"page">Webhooks</a>' in markup(sign_in(alice).get(f"/teams/{team.pk}/webhooks/"))
     assert f"/teams/{team.pk}/webhooks/" in sign_in(alice).get(f"/teams/{team.pk}/").text
 
     settings.WEBHOOK_HOSTS = {"hooks.example.org"}

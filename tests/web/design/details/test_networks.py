@@ -5,7 +5,7 @@ from planner.engine.schema import Switch
 from planner.services.plans.saving import create_plan
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support.builders import a_network, a_nic, a_node, a_plan
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 
 pytestmark = pytest.mark.django_db
 
@@ -65,8 +65,8 @@ def test_choosing_network_atc_renames_virtual_switch(sign_in, alice, team):
     assert switch.name == "ConvergedSwitch(VM_switch)"
     assert {nic.virtual_switch for vm in now.vms for nic in vm.nics} == {switch.name}
     assert "ConvergedSwitch(VM_switch) (previously VM switch)" in answer.text
-    assert "this cluster does not meet its requirements" in page.text
-    assert "this cluster meets its requirements" in answer.text
+    assert "this cluster does not meet its requirements" in markup(page)
+    assert "this cluster meets its requirements" in markup(answer)
 
 
 def test_network_setup_tab_is_hidden_for_windows_server_2019(sign_in, alice, row):

@@ -4,7 +4,7 @@ from django.urls import reverse
 from planner.engine.schema import Storage, Volume
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan, example
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 from tests.support.stored import now
 
 pytestmark = pytest.mark.django_db
@@ -31,7 +31,7 @@ def test_redesign_button_saves_other_fields_and_previews_new_storage_type_in_wiz
     row = create_plan(team=team, plan=example("iscsi-2node-2025"), by=alice)
     web, url = sign_in(alice), reverse("plan-storage-tab", args=[row.code, "storage"])
     page = web.get(url)
-    assert 'name="redesign" value="iscsi"' in page.text
+    assert 'name="redesign" value="iscsi"' in markup(page)
     changes = {"storage-type": "fibre_channel", "storage-mpio_policy": "Least Queue Depth"}
 
     preview = web.post(url, {**form_data(page), **changes, "redesign": "iscsi"}, follow=True)

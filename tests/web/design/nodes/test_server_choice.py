@@ -16,7 +16,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.services.workload.moves import change_settings, stored_move
 from planner.web.design.nodes.failure_chart import fitting_names
 from tests.support.builders import a_network, a_node, a_plan, a_vm
-from tests.support.pages import form_data, tab_url
+from tests.support.pages import form_data, markup, tab_url
 from tests.support.previews import confirm
 from tests.support.vm_imports import add_export
 
@@ -56,7 +56,7 @@ def test_best_server_choice_shows_cost_limiting_resource_and_failover(web, row):
     assert best.outcome[0] == "pass"
     assert [each.down for each in best.failures] == ["HV01", "HV02", "HV03", "HV04", "HV05"]
     assert sum(len(each.restarts.restarted) for each in best.failures) == 40
-    assert "5 servers can run all 40 VMs with one server down" in page.text
+    assert "5 servers can run all 40 VMs with one server down" in markup(page)
     assert "not set: Unsized" in page.text
     assert PlanRow.objects.get(pk=row.pk).version == 1
 

@@ -21,6 +21,7 @@ from tests.change_plan.new_cluster.test_retired_appliances import (
     with_vm,
 )
 from tests.support.kept_hosts import one_kept_host
+from tests.support.pages import markup
 from tests.support.running import running_cluster
 
 
@@ -29,7 +30,7 @@ class Step:
         self.web, self.row = web, row
 
     def html(self, slug="migration"):
-        return self.web.get(reverse("plan-wizard", args=[self.row.code, slug])).text
+        return markup(self.web.get(reverse("plan-wizard", args=[self.row.code, slug])))
 
     def post(self, **data):
         url = reverse("plan-tasks-order", args=[self.row.code])
@@ -90,7 +91,7 @@ def test_question_about_a_possible_appliance_is_answered_on_the_migration_step(
     questions_url = reverse("plan-questions", args=[step.row.code])
 
     page = step.web.get(questions_url, {"answer": "appliances"}, follow=True)
-    assert 'name="retire" value="VC01"' in page.text
+    assert 'name="retire" value="VC01"' in markup(page)
     plan = step.post(**answer)
 
     assert retired(plan) == retired_vms

@@ -18,6 +18,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.services.workload.moves import change_settings
 from tests.support.builders import a_plan, a_vm
 from tests.support.exports import OLD, rvtools, vm_row
+from tests.support.pages import markup
 from tests.support.previews import confirm
 from tests.support.stored import now
 from tests.support.vm_imports import add_export
@@ -72,7 +73,7 @@ def test_checkboxes_control_whether_powered_off_vms_and_vcenter_vm_are_included_
     older = create_plan(team=team, plan=a_plan(scenario="vmware_migration"), by=alice)
     row = add_export(row=older, by=alice, inventory=read_inventory(EXPORT), file_name="a.xlsx")
     page = web.get(address(row, "workload-existing"))
-    assert "14 VMs to migrate (1 blocked)" in page.text
+    assert "14 VMs to migrate (1 blocked)" in markup(page)
     assert {each.why for each in page.context["existing"].left_out} == {"Powered off", "Template"}
     assert [(each.name, each.billed) for each in page.context["clusters"]] == [("Old", 64)]
     counted = names(row)
@@ -193,7 +194,7 @@ def test_plan_is_created_from_rvtools_export_by_worker(web, team, monkeypatch):
     assert page.context["plan"].vms == ()
     page = web.post(page.request["PATH_INFO"], {"version": 1}, follow=True)
 
-    assert "13 VMs to migrate" in page.text
+    assert "13 VMs to migrate" in markup(page)
     assert page.context["plan"].client.name == "Contoso"
     assert page.context["plan"].is_vmware_migration
     assert page.context["row"].unvisited_steps[:2] == ["nodes", "storage"]

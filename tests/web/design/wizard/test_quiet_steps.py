@@ -7,7 +7,7 @@ from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
 from planner.web.parts.navigation import DETAILS
 from tests.support.jobs import open_page, three_nic_plan
-from tests.web.design.pages import browser_of, open_step
+from tests.web.design.pages import browser_of, open_step, text_of
 
 pytestmark = pytest.mark.django_db
 
@@ -34,7 +34,8 @@ def test_links_to_the_details_are_among_the_more_options(web, row, step):
     page = open_page(web, "plan-wizard", row, step)
 
     (details,) = page.tree.xpath("//nav[@aria-label='Details']")
-    assert details.xpath("ancestor::details[not(@open)]/summary/text()") == ["More options"]
+    summaries = details.xpath("ancestor::details[not(@open)]/summary")
+    assert [text_of(each) for each in summaries] == ["More options"]
     assert details.xpath("a")
 
 

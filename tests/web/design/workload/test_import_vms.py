@@ -16,7 +16,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.services.workload.vm_uploads import delete_old_imports, hold_inventory
 from tests.support.builders import a_plan, a_vm
 from tests.support.commands import ROOT
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 
 pytestmark = pytest.mark.django_db
 
@@ -216,8 +216,8 @@ def test_review_page_for_8000_vms_stays_under_60_kb(web, row, alice):
     )
     page = page_of(web, held(row, alice, *vms))
 
-    assert "Import 8,000 VMs" in page.text
-    assert len(page.content) < 60_000
+    assert "Import 8,000 VMs" in markup(page)
+    assert len(markup(page).encode()) < 60_000
     assert page.text.count("<") - page.text.count("</") < 1500
 
 
@@ -253,5 +253,5 @@ def test_preview_and_message_count_the_quantity_of_each_row(web, row, alice):
     page = page_of(web, held(row, alice, *vms))
 
     assert "5 VMs found" in page.text
-    assert "Import 5 VMs" in page.text
+    assert "Import 5 VMs" in markup(page)
     assert "5 VMs imported from" in bring_in(web, page).text

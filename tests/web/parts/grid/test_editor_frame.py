@@ -13,7 +13,7 @@ from planner.web.parts.forms.field_groups import FieldGroup, arrange_fields
 from planner.web.parts.navigation import DETAILS
 from planner.web.parts.wizard_steps.steps import BY_SLUG
 from tests.support.builders import a_node, a_plan, example
-from tests.support.pages import form_data, tab_url
+from tests.support.pages import form_data, markup, tab_url
 from tests.support.stored import now
 
 pytestmark = pytest.mark.django_db
@@ -31,7 +31,7 @@ def store(team, alice):
 
 
 def folded_lists(page):
-    return re.findall(r'<details class="tab-part" id="list-(\w+)">', page.text)
+    return re.findall(r'<details class="tab-part" id="list-(\w+)">', markup(page))
 
 
 def open_folds(page):
@@ -48,7 +48,7 @@ def test_details_of_a_wizard_step_lead_back_to_it(web, store, slug):
 
 
 def test_requirements_lead_with_totals_and_count_vms_rather_than_rows(web, store):
-    page = web.get(tab_url(store().code, "vms")).text.replace("\u202f", " ")
+    page = markup(web.get(tab_url(store().code, "vms"))).replace("\u202f", " ")
 
     assert "<dd>60</dd>" in page
     assert page.index("<dd>320 GiB</dd>") < page.index('<table class="grid"')

@@ -13,7 +13,7 @@ from planner.web.design.details.editor_results import MAX_VM_ROWS
 from planner.web.parts.grid.introductions import INTRODUCTIONS
 from planner.web.parts.grid.sections import PLAN_SECTIONS
 from tests.support.builders import a_node, a_plan, a_switch, example, storage
-from tests.support.pages import form_data, tab_url
+from tests.support.pages import form_data, markup, tab_url
 
 pytestmark = pytest.mark.django_db
 LIVE = {"HX-Request": "true"}
@@ -33,7 +33,7 @@ def offered(page, name):
 
 
 def open_cards(page):
-    return re.findall(r'class="row-card" id="row-([\w-]+)" open', page.text)
+    return re.findall(r'class="row-card" id="row-([\w-]+)" open', markup(page))
 
 
 def test_every_tab_has_a_heading_of_its_own():
@@ -96,7 +96,7 @@ def test_switch_is_not_offered_as_its_own_peer(web, store):
     page = web.get(item_url(row, "networks", "switches"))
 
     assert offered(page, "item-connected_to") == ["SW2"]
-    assert '<option value="SW1"' not in page.text
+    assert '<option value="SW1"' not in markup(page)
 
 
 @pytest.mark.parametrize("chosen", [(), ("Witness",)])

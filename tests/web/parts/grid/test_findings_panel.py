@@ -19,7 +19,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.web.parts.grid.section_page import MEMORY_RULES, QUESTIONS_SHOWN
 from tests.support.builders import a_node, a_plan, a_vm, example
 from tests.support.edits import edited
-from tests.support.pages import form_data, tab_url
+from tests.support.pages import form_data, markup, tab_url
 
 LIVE = {"hx-request": "true"}
 pytestmark = pytest.mark.django_db
@@ -98,8 +98,8 @@ def test_questions_due_at_later_project_stage_are_listed_separately_and_name_tha
     assert page.context["questions"] == []
     assert "Values for later stages</summary>" in page.text
     where = " and ".join(node.name for node in plan.nodes).replace(" and ", ", ")
-    assert f'certified?</a> <span class="muted">{where}</span>' in page.text
-    assert '<span class="muted">(order)</span>' in page.text
+    assert f'certified?</a> <span class="muted">{where}</span>' in markup(page)
+    assert '<span class="muted">(order)</span>' in markup(page)
 
 
 @pytest.fixture
@@ -269,11 +269,11 @@ def test_notice_that_replaces_accept_button_keeps_its_element_id_for_keyboard_fo
     row = stored()
     context = panel_of(web, row, "platform")
     fold = next(f for f in context["folds"] if f.to_accept and len(f.places) == 1)
-    page = web.get(step_url(row, "platform")).content.decode()
+    page = markup(web.get(step_url(row, "platform")))
 
     web.post(reverse("plan-findings-accept", args=[row.code]), acceptance(row, fold), headers=LIVE)
 
-    after = web.get(step_url(row, "platform")).content.decode()
+    after = markup(web.get(step_url(row, "platform")))
     assert f'id="accept-{fold.key}">Accept finding</button>' in page
     assert f'id="accept-{fold.key}" tabindex="-1">Accepted by Eve' in after
 

@@ -25,7 +25,7 @@ from tests.support.builders import (
     an_interface,
     example,
 )
-from tests.support.pages import form_data, tab_url
+from tests.support.pages import form_data, markup, tab_url
 from tests.support.stored import now
 
 pytestmark = pytest.mark.django_db
@@ -563,7 +563,7 @@ def test_vm_grid_page_stays_under_size_limit_for_any_vm_count(web, stored, vms):
         )
     )
 
-    page = web.get(url(row, "vms")).content
+    page = markup(web.get(url(row, "vms"))).encode()
 
     assert len(page) <= 68_000
     assert page.count(b"<") - page.count(b"</") <= 1_500
@@ -693,7 +693,7 @@ def test_back_button_on_item_page_returns_to_matching_grid_page(web, stored, num
 def test_interface_grid_links_to_adapter_page_of_node_without_nics(web, stored):
     row = stored(a_plan(a_node("HV01"), a_node("HV02"), networks=(a_network(),)))
 
-    page = web.get(url(row, "adapters/interfaces")).content.decode()
+    page = markup(web.get(url(row, "adapters/interfaces")))
 
     address = reverse("plan-item", args=[row.code, "networks", "nodes", 2])
     assert f'<th scope="row"><a href="{address}">HV02</a>' in page

@@ -13,7 +13,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.parts.grid.page_form import PageForm
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface
-from tests.support.pages import form_data, tab_url
+from tests.support.pages import form_data, markup, tab_url
 
 pytestmark = pytest.mark.django_db
 
@@ -99,7 +99,7 @@ def test_unresolved_conflict_shows_error_and_keeps_other_choices(web, row, netwo
 
     answer = web.post(network, {**mine, **choices, "stay": "1"})
 
-    page = answer.content.decode()
+    page = markup(answer)
     assert page.count("Select which value to keep.") == 1
     assert '<a href="#choice-1">Select a value for Network LAN: VLAN</a>' in page
     assert 'value="mine" id="choice-2-mine" checked' in page
@@ -113,7 +113,7 @@ def test_conflict_is_shown_again_when_colleague_changes_value_again(web, row, ne
 
     answer = web.post(network, {**mine, VLAN: "mine", "seen": "2", "stay": "1"})
 
-    page = answer.content.decode()
+    page = markup(answer)
     assert 'name="seen" value="3"' in page
     assert 'value="mine" id="choice-1-mine" checked' in page
     assert ": 13 Original value: 10" in plain(answer)
@@ -240,7 +240,7 @@ def test_grid_edits_merge_per_cell_and_conflict_only_on_same_cell(web, row, bob)
 
 def undo_form(answer):
     """Return the URL, fields and label of a page's Undo or Redo form, or ``None`` if absent."""
-    page = answer.content.decode()
+    page = markup(answer)
     found = re.search(
         r'<form method="post" action="([^"]*/undo/)">.*?name="version" value="(\d+)">\s*'
         r'<input type="hidden" name="back" value="([^"]*)">.*?btn-link">(\w+)<',

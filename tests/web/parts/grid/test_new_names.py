@@ -1,19 +1,18 @@
 """Tests for creating a missing object when a form refers to a name that is not in the plan."""
 
-import html
 import re
 
 import pytest
 from django.urls import reverse
+from lxml import html
 
 from planner.engine.schema import Site, Switch, Vm
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm
-from tests.support.pages import form_data, tab_url
+from tests.support.pages import form_data, markup, tab_url
 from tests.support.stored import now
 
 pytestmark = pytest.mark.django_db
-OFFER = re.compile(r'name="create" value="([^"]*)">([^<]*)<')
 
 
 @pytest.fixture
@@ -31,6 +30,12 @@ def item(row, *where):
     return reverse("plan-item", args=[row.code, *where])
 
 
+def create_buttons(response):
+    """Return the label and the value of each Create button."""
+    buttons = html.fromstring(response.text).xpath("//button[@name='create']")
+    return [(each.xpath("normalize-space()"), each.get("value")) for each in buttons]
+
+
 def refused(web, address, typed):
     """Submit the form at ``address`` with the field values ``typed``, and expect a rejection.
 
@@ -39,10 +44,7 @@ def refused(web, address, typed):
     """
     answer = web.post(address, {**form_data(web.get(address)), **typed, "stay": "1"})
     assert answer.status_code == 200
-    offers = {
-        html.unescape(label): html.unescape(token) for token, label in OFFER.findall(answer.text)
-    }
-    return form_data(answer), offers
+    return form_data(answer), dict(create_buttons(answer))
 
 
 def create(web, address, typed, label):
@@ -109,7 +111,7 @@ def test_create_all_button_creates_every_unknown_object(web, row):
 
     answer = create(web, section(row, "adapters"), typed, "Create all 2")
 
-    created = re.search("Created [^<]+", web.get(answer.url).text)[0]
+    created = re.search("Created [^<]+", markup(web.get(answer.url)))[0]
     assert created == "Created switch “SW-A”, team “SET-1” and switch “SW-B”."
 
 
@@ -123,9 +125,9 @@ def test_findings_panel_offers_create_button_before_saving(web, row):
     address = section(row, "adapters")
     data = {**form_data(web.get(address)), "nics-0-switch": "SW-A"}
 
-    panel = web.post(address, data, headers={"HX-Request": "true"}).text
+    panel = web.post(address, data, headers={"HX-Request": "true"})
 
-    assert OFFER.findall(panel) == [("switches:SW-A", "Create switch “SW-A”")]
+    assert create_buttons(panel) == [("Create switch “SW-A”", "switches:SW-A")]
     assert now(row).switches == ()
 
 

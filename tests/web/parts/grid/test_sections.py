@@ -18,7 +18,7 @@ from planner.web.parts.navigation import areas_of
 from tests.conftest import PASSWORD
 from tests.support.builders import EXAMPLES, a_plan, example
 from tests.support.generated import EXHAUSTIVE, select_cases
-from tests.support.pages import form_data, tab_url
+from tests.support.pages import form_data, markup, tab_url
 from tests.support.stored import now
 
 NAMES = sorted(file.stem for file in EXAMPLES.glob("*.json"))
@@ -121,7 +121,7 @@ def test_section_shows_saved_message_after_save(web, stored):
 
     save(web, url, **{"quorum-dynamic_quorum": "no", "stay": "1"})
 
-    assert ">Saved " in web.get(url).content.decode()
+    assert ">Saved " in markup(web.get(url))
 
 
 def test_invalid_values_show_error_summary_and_stay_in_form(web, stored):

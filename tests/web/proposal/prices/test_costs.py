@@ -20,7 +20,7 @@ from planner.services.teams.prices import list_digest, save_price_list
 from planner.services.workload.moves import change_settings
 from tests.support.builders import EXAMPLES, a_plan
 from tests.support.exports import HOSTS, INFO, rvtools, vm_row
-from tests.support.pages import form_data
+from tests.support.pages import form_data, markup
 from tests.support.projects import accept, release
 from tests.support.vm_imports import add_export
 from tests.support.workbooks import workbook
@@ -114,7 +114,7 @@ def test_costs_compare_vmware_renewal_with_proposal_total(web, priced):
     assert (last.stay, last.move) == (64 * 315 * 5, total_of(priced, web) + 64 * 395)
     assert (
         "Based on an advisor's estimate of VMware pricing, the migration breaks even in month"
-        in page.text
+        in markup(page)
     )
     page = web.post(url, form_data(page) | {"compare": "power"}, follow=True)
     assert [each.item for each in page.context["costs"].open_lines] == ["Electricity"]
