@@ -22,7 +22,7 @@ from tests.support.matrix import (
 from tests.support.pages import markup
 from tests.support.policy import DOORS, ROUTES
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 
 def test_permission_table_lists_every_named_route():

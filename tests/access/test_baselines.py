@@ -194,6 +194,8 @@ def test_split_gives_former_client_both_states(project, alice):
     assert reloaded(former).project.first_plan.is_today
 
 
+@pytest.mark.everyday
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("is_former", [False, True])
 def test_erasure_covers_baseline(project, alice, team, is_former):
     if is_former:
@@ -229,6 +231,7 @@ def test_plan_made_from_today_does_not_bring_its_notes(project, alice, client, w
     assert SECRET in snapshot(option.project.first_plan).notes
 
 
+@pytest.mark.everyday
 def test_share_page_names_what_the_option_took_over_from_today(team, alice, web):
     today = with_private_remarks(described())
     _, option = a_running_project(team, alice, start_change, today=today)

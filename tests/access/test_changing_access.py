@@ -16,6 +16,8 @@ from tests.access.office import WEBHOOK_HOST
 from tests.second_week.action_counts import PROPERTY
 from tests.support.generated import count_cases
 
+pytestmark = pytest.mark.everyday
+
 SEQUENCES = int(os.environ.get("TEST_ACCESS") or count_cases(3, sample=2))
 SEEDS = [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, SEQUENCES))]
 

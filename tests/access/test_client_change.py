@@ -254,6 +254,7 @@ def test_adding_word_to_client_name_asks_whether_it_is_rename_or_different_clien
     assert everything(row) == before
 
 
+@pytest.mark.everyday
 def test_undoing_client_change_hides_new_client_from_guests_share_links_and_exports(
     row, web, alice, mallory
 ):

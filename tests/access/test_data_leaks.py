@@ -17,7 +17,7 @@ from tests.support.api_doors import api_answers, api_refusals
 from tests.support.marks import SETTINGS, marked, text_of
 from tests.support.policy import DOORS, READS
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 SLOW = pytest.mark.very_slow
 ALWAYS = {"owner", "guest viewer", "member of another team"}
 OWNERSHIPS = ("own", "same team", "other team")

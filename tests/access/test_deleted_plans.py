@@ -11,6 +11,8 @@ from planner.models import Guest
 from planner.services.plans.saving import create_plan
 from tests.access.office import User
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture
 def deleted(team, alice):

@@ -26,7 +26,7 @@ from tests.support.policy import GRIDS, ROUTES
 from tests.support.tenancy import of_the_team, tenant_models
 from tests.support.world import PARTS
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 OWNER = next(each for each in world.ACTORS if each.name == "owner")
 PAGES_OF_WIZARD = [*GRIDS, "plan-item", "plan-item-new"]
@@ -93,6 +93,7 @@ def test_forms_reject_ids_of_another_team(there, pages):
     assert wizard or refused >= must
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("at_once", [True, pytest.param(False, marks=pytest.mark.very_slow)])
 def test_foreign_ids_in_query_string_reveal_no_data(there, at_once):
     """Put another team's IDs into every query parameter that a page reads.

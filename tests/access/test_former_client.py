@@ -106,6 +106,7 @@ def test_new_cluster_reports_do_not_evict_former_clients_reports(
     assert [each.file_name for each in row.cluster_reports.all()] == ["03", "01"]
 
 
+@pytest.mark.everyday
 def test_former_clients_cluster_report_is_not_returned_to_guest(
     row,
     change_client,
@@ -141,6 +142,7 @@ def test_former_clients_validation_report_is_not_returned_to_guest(
     assert validation.ONLY_FOR_TEAM in page.text
 
 
+@pytest.mark.everyday
 def test_former_clients_validation_reports_do_not_count_toward_limit(
     row, change_client, alice, mallory, monkeypatch
 ):
@@ -176,6 +178,7 @@ def test_overview_hides_former_clients_report_results_from_guest(
     assert [each in after for each in results] == [False, False]
 
 
+@pytest.mark.everyday
 def test_former_clients_approval_request_is_hidden_from_guest_reviewer(
     row, change_client, sign_in, alice, mallory
 ):
@@ -212,6 +215,7 @@ def test_team_member_but_not_guest_can_replace_approval_request_made_for_former_
     assert row.reviews.get().revision.number == 2
 
 
+@pytest.mark.everyday
 def test_former_clients_guest_loses_every_permission(
     row, change_client, mallory, django_user_model
 ):
@@ -272,6 +276,7 @@ def test_copy_remembers_imported_values_only_for_the_same_client(row, change_cli
     assert remembered(same_client=True) == []
 
 
+@pytest.mark.everyday
 def test_renamed_former_client_is_listed_once(row, change_client, sign_in, alice):
     renamed = replace(row.document, client=Client(name="Fabrikam"))
     save_plan(row=row, plan=renamed, version=1, by=alice, client_change=ClientChange.RENAME)
@@ -283,6 +288,7 @@ def test_renamed_former_client_is_listed_once(row, change_client, sign_in, alice
     assert [each.name for each in names] == ["Fabrikam", "Contoso"]
 
 
+@pytest.mark.everyday
 def test_guest_sees_exactly_the_revisions_since_the_change(row, change_client, alice, mallory):
     change_client()
     later = with_value(replace(PLAN, client=Client(name="Globex")), "nodes/*/memory_gib", 768)

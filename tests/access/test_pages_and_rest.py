@@ -27,7 +27,11 @@ from tests.support.write_scenes import (
     stored_rows,
 )
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cluster_reports_here")]
+pytestmark = [
+    pytest.mark.django_db,
+    pytest.mark.usefixtures("cluster_reports_here"),
+    pytest.mark.everyday,
+]
 
 NOBODY = set()
 TEAM_EDITORS = {"owner", "editor"}

@@ -21,7 +21,7 @@ from tests.access.test_client_isolation import (
 )
 from tests.support.builders import a_node, a_plan
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 SECRETS = ("schneeglocke", "7,654,321", "7654321", "765432100")
 

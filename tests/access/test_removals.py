@@ -15,6 +15,8 @@ from planner.services.teams.teams import create_team
 from tests.access.office import WEBHOOK_HOST, User, is_announced, works
 from tests.support.builders import a_plan
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture(autouse=True)
 def _with_webhooks(settings):

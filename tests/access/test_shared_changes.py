@@ -22,7 +22,7 @@ from tests.support.pages import form_data
 from tests.support.projects import a_bare_project, accept, plans_of, release
 from tests.web.design.pages import open_step
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 CLIENT = Client(name="Nordsee Logistics", contact="Jane Doe")
 NIGHT = Requirement(name="It runs at night", met=True, evidence="Tested")
@@ -105,6 +105,7 @@ def test_form_keeps_input_when_guest_is_denied_change_that_affects_all_project_o
     assert 'value="Hank Scorpio"' in page.text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", ["undo", "restore", "file"])
 def test_guest_cannot_change_other_project_options_by_undo_restore_or_file_upload(
     project, alice, mallory, sign_in, way
@@ -182,6 +183,7 @@ def test_team_viewer_who_is_guest_editor_of_one_option_cannot_change_project(
     assert stored() == before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("route", "slug"), [("plan-workload-tab", "engagement"), ("plan-wizard", "project")]
 )

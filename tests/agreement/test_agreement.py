@@ -24,6 +24,8 @@ from tests.documents.corpus import texts_of
 from tests.support.generated import count_cases
 from tests.support.pages import form_data
 
+pytestmark = pytest.mark.everyday
+
 SEEDS = range(count_cases(10 * len(KINDS), sample=len(KINDS)))
 
 

@@ -29,7 +29,11 @@ from tests.web.design.pages import Page, open_step
 from tests.web.design.wizard.test_whole_request import backup_of
 from tests.web.plans.test_next_client import copy_of, from_template
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = [
+    pytest.mark.django_db,
+    pytest.mark.usefixtures("stub_proposal_pdf"),
+    pytest.mark.everyday,
+]
 
 BACKUP = {"backup_server": 1, "backup_licenses": 13}
 GOODS = BACKUP | {"recovery_host": 1, "recovery_license": 8}

@@ -25,7 +25,11 @@ from tests.support.pages import form_data
 from tests.support.projects import a_running_project, reloaded
 from tests.support.running import running_cluster
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = [
+    pytest.mark.django_db,
+    pytest.mark.usefixtures("stub_proposal_pdf"),
+    pytest.mark.everyday,
+]
 
 TITLES = ("Hardware order deadline", "Delivery due", "Handover")
 

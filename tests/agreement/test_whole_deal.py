@@ -28,7 +28,11 @@ from tests.support.requests import SECOND_SITE
 from tests.web.design.pages import Page
 from tests.web.plans.test_next_client import copy_of
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = [
+    pytest.mark.django_db,
+    pytest.mark.usefixtures("stub_proposal_pdf"),
+    pytest.mark.everyday,
+]
 
 NAMES = {  # The first match tells what a line is.
     "recovery_license": "for the recovery host",

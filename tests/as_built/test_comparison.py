@@ -14,6 +14,8 @@ from tests.designs.windows_2019 import set_with_iscsi
 from tests.designs.windows_2025 import converged_direct_2025
 from tests.support.cluster_reports import report_bytes, report_of
 
+pytestmark = pytest.mark.slow
+
 READABLE = [name for name, build in DESIGNS.items() if at_least(build().oldest_version, "2012r2")]
 
 

@@ -31,6 +31,7 @@ def with_volume_state(plan, state, file_system=0, block=0):
     return report
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("state", "file_system", "block", "expected"),
     [

@@ -14,6 +14,8 @@ from tests.designs import DESIGNS
 from tests.support.cluster_reports import report_of
 from tests.support.generated import count_cases
 
+pytestmark = pytest.mark.slow
+
 
 def with_node_names(report, plan):
     text = json.dumps(report)

@@ -8,6 +8,8 @@ from tests.build.kits import KITS, small
 from tests.documents.change_steps.changes import sound
 from tests.support.kept_hosts import fully_validated
 
+pytestmark = pytest.mark.everyday
+
 VMS = "2 x 2/8/120"
 OLD_FOLDER = r"C:\ClusterStorage\CSV01"
 

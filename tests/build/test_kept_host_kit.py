@@ -7,6 +7,8 @@ from tests.build.kits import ANSWERS
 from tests.build.planned import planned
 from tests.support.kept_hosts import one_kept_host
 
+pytestmark = pytest.mark.everyday
+
 SITE = {key: ANSWERS[key] for key in ("domain", "lan", "vms")}
 NOT_FOR_NODES = ("Check-free-names.ps1", "Prestage-cluster-name.ps1")
 

@@ -9,6 +9,8 @@ from tests.build.reusing_engineer import ReusingEngineer
 from tests.support.generated import EXHAUSTIVE
 from tests.support.kept_hosts import HOST, one_kept_host, with_older_guests
 
+pytestmark = pytest.mark.everyday
+
 # What a migration itself has to do on a host. Nothing here restarts it or touches its networks.
 MIGRATION_COMMANDS = {
     "Add-ClusterVirtualMachineRole", "Compare-VM", "Copy-Item", "Enable-VMMigration",

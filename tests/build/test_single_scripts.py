@@ -16,6 +16,8 @@ from tests.designs import DESIGNS
 from tests.documents.build_steps.test_scripts import scripts
 from tests.documents.build_steps.test_step_claims import with_dhcp
 
+pytestmark = pytest.mark.everyday
+
 
 def test_iscsi_script_prompts_once_for_missing_target_name(delivered):
     """A plan from the quick start form names no iSCSI target.

@@ -2,6 +2,8 @@
 
 from dataclasses import replace
 
+import pytest
+
 from planner.engine.analysis.connections.storage_paths import array_cables
 from planner.engine.change_plan import change_plan
 from planner.engine.core.running.baseline import start_change
@@ -10,6 +12,8 @@ from tests.change_plan.invariants import assert_optimal, assert_sound, hardware
 from tests.change_plan.second_opinion import objections
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 from tests.support.usual_changes import available_changes
+
+pytestmark = pytest.mark.slow
 
 
 def assert_planned_safely(plan):

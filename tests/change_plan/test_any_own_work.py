@@ -3,6 +3,8 @@
 from contextlib import suppress
 from dataclasses import replace
 
+import pytest
+
 from planner.engine import plan_json
 from planner.engine.analysis.spare_lun import ONLY_SPARE_LUN
 from planner.engine.change_plan import change_plan
@@ -24,6 +26,8 @@ from tests.change_plan.own_work import with_work
 from tests.change_plan.random_changes import random_change, random_edit
 from tests.change_plan.second_opinion import objections
 from tests.support.clusters import for_any_cluster, seeded
+
+pytestmark = pytest.mark.slow
 
 DOWNTIMES = ("none", "some", "all")
 

@@ -15,6 +15,8 @@ from tests.support.clusters import for_any_cluster, seeded
 from tests.support.edits import edited
 from tests.support.generated import count_cases
 
+pytestmark = pytest.mark.slow
+
 VALUES_PER_CHANGE = count_cases(40)
 # The keys of the assumptions that can stand in for a value
 ASSUMPTIONS = {

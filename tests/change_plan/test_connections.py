@@ -21,6 +21,7 @@ def answered(plan, **answers):
     return change_answers(plan, answers_of(plan).given(**answers))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("today", "answer"),
     [

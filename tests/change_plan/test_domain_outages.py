@@ -9,6 +9,8 @@ from planner.engine.documents.change_steps import task_steps
 from tests.change_plan.replacements import handover, offline_move, replacement
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 UNNAMED = "Shop: 6 x 2/4/200"
 ONE_CONTROLLER = f"DC: 1 x 2/4/60; {UNNAMED}"
 TWO_CONTROLLERS = f"DC: 2 x 2/4/60; {UNNAMED}"

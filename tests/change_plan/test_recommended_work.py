@@ -18,6 +18,8 @@ from tests.documents.change_steps.reading import actions, first_task, steps_of, 
 from tests.support.clusters import any_cluster
 from tests.support.generated import count_cases
 
+pytestmark = pytest.mark.slow
+
 PROCESSORS = {  # by vendor and cores
     "intel": {
         8: "Xeon Silver 4309Y",

@@ -14,6 +14,8 @@ from planner.engine.documents.change_steps import task_steps
 from tests.change_plan.invariants import assert_sound
 from tests.documents.change_steps.changes import change, sound
 
+pytestmark = pytest.mark.slow
+
 TWO_TIB = "APP: 2 x 2/8/256; SQL: 2 x 4/16/768"
 
 

@@ -75,6 +75,7 @@ def improved():
     return change_plan(recommend(running_cluster()).plan)
 
 
+@pytest.mark.slow
 def test_smaller_node_goes_first_so_that_no_vm_stops(improved):
     assert [(task.title, task.minutes) for task in improved.tasks] == [
         ("Prepare", 60),
@@ -130,6 +131,7 @@ def test_search_accepts_a_worse_first_drain_that_spares_the_others():
     assert order == [("HD-HV3", "some"), ("HD-HV1", "none"), ("HD-HV2", "none")]
 
 
+@pytest.mark.slow
 def test_only_vm_port_is_retired_in_the_visit_that_rebuilds_the_virtual_switch():
     today = running_cluster(
         cards={"Onboard": "2 x 1", "Card 2": "2 x 10"},

@@ -16,6 +16,8 @@ from planner.engine.documents.change_steps.procedures import procedure
 from tests.change_plan.second_opinion import objections
 from tests.change_plan.test_tasks import kinds, sound, today_with, with_set_teams, work_of
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("version", "threads", "is_named"), [("2016", 2, True), ("2016", 1, False), ("2019", 2, False)]

@@ -19,6 +19,8 @@ from tests.support.faults import cluster_with
 from tests.support.offers import offer_for
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 VOLUME = "storage/volumes/CSV01"
 
 

@@ -16,6 +16,8 @@ from tests.change_plan.new_cluster.test_new_cluster import old_cluster, replaced
 from tests.change_plan.second_opinion import objections
 from tests.importers.test_cluster_report_health import VM, read
 
+pytestmark = pytest.mark.slow
+
 CHANGES = {
     "upgrade": lambda today: replace(start_change(today), windows_server="2022"),
     "new node": lambda today: replace(add_node(start_change(today)), windows_server="2022"),

@@ -17,6 +17,8 @@ from planner.engine.schema import AcceptedFinding
 from tests.support.builders import EXAMPLES, example
 from tests.support.client_designs import client_design
 
+pytestmark = pytest.mark.everyday
+
 FILE = str(EXAMPLES / "article-fc.json")  # with risks
 TEXT = {"type": "object", "required": ["text"], "properties": {"text": {"minLength": 1}}}
 LEVEL = {"enum": ["none", "note", "warning", "error"]}

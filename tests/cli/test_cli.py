@@ -13,6 +13,8 @@ from planner.engine.rules import RULES
 from planner.engine.validation.draft_plan import MISSING
 from tests.support.builders import EXAMPLES, example
 
+pytestmark = pytest.mark.everyday
+
 VALIDATION_REPORT = Path(__file__).parent.parent / "data" / "validation-report" / "windows-2016.htm"
 
 
@@ -138,6 +140,7 @@ def test_forecast_command_prints_single_object_in_json_mode(capsys):
     assert told["format"] == "cluster-plan-forecast/1"
 
 
+@pytest.mark.slow
 def test_pdf_command_attaches_plan_json(capsys, tmp_path):
     out = tmp_path / "plan.pdf"
 
@@ -158,6 +161,7 @@ def test_pdf_command_writes_nothing_for_missing_plan_file(capsys, tmp_path):
     assert not out.exists()
 
 
+@pytest.mark.slow
 def test_zip_contains_all_documents_with_fixed_timestamps(capsys, tmp_path):
     out = tmp_path / "plan.zip"
 
@@ -244,6 +248,7 @@ def test_export_of_unknown_plan_code_is_rejected(capsys, team):
     )
 
 
+@pytest.mark.slow
 def test_read_command_drafts_plan_from_validation_report(capsys, tmp_path):
     made = tmp_path / "plan.json"
 
@@ -265,6 +270,7 @@ def test_drift_and_read_commands_refuse_to_compare_plan_with_cluster_validation_
     assert "A Test-Cluster validation report can only be used to create a new plan" in err
 
 
+@pytest.mark.slow
 def test_vms_command_lists_vms_in_rvtools_export(capsys):
     export = str(Path(__file__).parent.parent / "data" / "rvtools" / "example1.xlsx")
 

@@ -7,6 +7,8 @@ import pytest
 from planner import cli, models
 from tests.support.builders import EXAMPLES
 
+pytestmark = pytest.mark.everyday
+
 LINE = {
     "group": "hardware",
     "name": "Server HP ProLiant DL380 G7, 8 cores, 64 GiB of memory",
@@ -201,6 +203,7 @@ def test_unpriced_hardware_leaves_total_incomplete(run, tmp_path):
     ]
 
 
+@pytest.mark.slow
 def test_proposal_command_writes_pdf_and_docx(run, tmp_path):
     for output, start in (("out.pdf", b"%PDF-"), ("out.docx", b"PK")):
         assert run(example("article-fc"), output=output) == (0, "")

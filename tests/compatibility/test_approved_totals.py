@@ -68,6 +68,7 @@ def update_software(monkeypatch):
     return update
 
 
+@pytest.mark.everyday
 def test_changed_total_needs_a_new_approval(sale, alice, update_software):
     sale.answer()
     assert "given by Carol" in sale.open(alice, "plan").text

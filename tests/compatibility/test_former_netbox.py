@@ -10,6 +10,8 @@ from planner.engine.schema import Vm
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture
 def path(team, alice):

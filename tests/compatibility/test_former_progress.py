@@ -43,6 +43,7 @@ def completed_keys(row):
     return [task.key for phase in phases for task in phase.tasks if task.last]
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("name", TASKS)
 def test_former_titles_identify_their_steps_and_acceptance_tests(name):
     tasks = all_tasks(DESIGNS[name]() if name in DESIGNS else example(name))

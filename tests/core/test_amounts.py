@@ -51,6 +51,7 @@ def test_size_with_unit_is_converted_to_gib(number, notation, unit, blank):
     assert AmountReader("GiB", decimal=decimal).one(text) == number * UNITS[unit]
 
 
+@pytest.mark.slow
 @SETTINGS
 @given(
     st.lists(st.integers(10, 9999), min_size=1, max_size=4),

@@ -28,6 +28,8 @@ from planner.web.parts.findings.fix_links import PlanLinks
 from tests.support.any_plan import BENT, INVENTED, REAL, for_any
 from tests.support.strategies import houses
 
+pytestmark = pytest.mark.slow
+
 CODE = UUID(int=1)
 # Lists whose order matters: the first DNS server is queried first, and in old versions a VM's saved
 # state file is on the volume of its first disk. The order of live migration networks also matters.

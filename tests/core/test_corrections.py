@@ -88,6 +88,7 @@ def work(plan):
     return quantities, sorted(task.kind for task in change_plan(plan).tasks)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("change", CHANGES)
 @pytest.mark.parametrize(
     "names", [list(CORRECTIONS)[start::3] for start in range(3)], ids=", ".join

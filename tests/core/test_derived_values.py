@@ -113,6 +113,7 @@ CASES = {
 }
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("storage", "edit", "expected"), CASES.values(), ids=CASES)
 def test_edit_changes_exactly_the_values_derived_from_it_and_they_stay_assumed(
     storage, edit, expected

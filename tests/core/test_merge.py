@@ -423,6 +423,7 @@ def three(case):
 many = settings(max_examples=150)
 
 
+@pytest.mark.slow
 @many
 @given(cases)
 def test_merge_with_only_one_edited_version_returns_that_version(case):
@@ -451,6 +452,7 @@ def unordered(part):
     return replace(part, **changes)
 
 
+@pytest.mark.slow
 @many
 @given(cases)
 def test_merge_is_symmetric(case):
@@ -492,6 +494,7 @@ def test_merge_keeps_every_one_sided_change(case):
         assert are == ((ours | others) - was) | (was & ours & others)
 
 
+@pytest.mark.slow
 @many
 @given(cases)
 def test_merge_reports_reference_errors_of_merged_plan(case):

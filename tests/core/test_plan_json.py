@@ -190,6 +190,7 @@ def leaves(value, place=()):
 PLACES = [p for p in leaves(json.loads((EXAMPLES / "broken-everything.json").read_text())) if p]
 
 
+@pytest.mark.slow
 @settings(max_examples=120)
 @given(
     place=st.sampled_from(PLACES),
@@ -219,6 +220,7 @@ def test_plan_with_arbitrary_field_value_is_either_rejected_or_survives_json_rou
     assert plan_json.loads(plan_json.dumps(plan)) == plan
 
 
+@pytest.mark.slow
 @settings(max_examples=300)
 @given(
     st.recursive(

@@ -28,6 +28,8 @@ from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
 from tests.documents.proposal.test_promises import sections
 
+pytestmark = pytest.mark.slow
+
 RESULTS = {
     "findings": lambda plan: tuple(each.message for each in check(plan).findings),
     "proposal": lambda plan: tuple(sections(plan).values()),

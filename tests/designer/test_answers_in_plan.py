@@ -23,6 +23,7 @@ NAMED = replace(
 )
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", answer_sets.SETS)
 def test_plan_has_the_answers_that_it_was_designed_for(name):
     given = answer_sets.answers_of(name)

@@ -48,6 +48,7 @@ def faults_of(plan):
     return {each.rule.id for each in findings if each.level is not Level.ADVICE}
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", answer_sets.SETS)
 def test_added_node_matches_existing_nodes_and_adds_no_finding(name):
     plan = derive(answer_sets.answers_of(name))

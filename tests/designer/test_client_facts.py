@@ -23,6 +23,8 @@ from planner.engine.rules import check
 from tests.support.purchases import answered
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 RUNNING = {"scenario": "existing_cluster"}
 
 

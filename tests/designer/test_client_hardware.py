@@ -18,6 +18,8 @@ from planner.engine.designer.stages.vms import vm_row
 from planner.engine.rules import check
 from tests.support.builders import example
 
+pytestmark = pytest.mark.slow
+
 TWO_TEAMS = {"NIC1, NIC2": "management, VMs", "NIC3, NIC4": "heartbeat, live migration"}
 ALL_ON_ONE_TEAM = {"NIC1, NIC2": "management, VMs, storage"}
 

@@ -16,6 +16,8 @@ from planner.engine.rules import check
 from planner.engine.rules.team_policy import NO_POLICY, TeamPolicy
 from planner.engine.schema import Vm, VmDisk, VmNic
 
+pytestmark = pytest.mark.slow
+
 MANY_VMS = (vm_row(count=300, vcpus=4, memory_gib=16, disk_gib=100),)
 IMPORTED = (
     Vm(

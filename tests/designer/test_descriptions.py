@@ -170,6 +170,7 @@ def test_unread_words_are_quoted_in_a_warning(key, text, quote, values):
     assert {name: getattr(answers, name) for name in values} == values
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("texts", "quote", "values"),
     [
@@ -351,6 +352,7 @@ def a_card(rng):
     return {"cards": {"OCP": text}}, {"cards": (Card("OCP", ports, speed, "roce_v2"),)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("write", [a_server, an_array, a_card])
 def test_any_spelling_gives_the_same_hardware_or_a_message(write):
     rng = Random(1)  # noqa: S311 - no secret

@@ -26,6 +26,8 @@ from tests.support.lean_jobs import (
     designed,
 )
 
+pytestmark = pytest.mark.slow
+
 
 def answered(plan, **answers):
     return change_answers(plan, answers_of(plan).given(**answers))

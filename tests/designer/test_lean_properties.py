@@ -8,6 +8,8 @@ from planner.engine.rules.report import GRAVE
 from tests.support.clusters import seeded
 from tests.support.lean_jobs import designed
 
+pytestmark = pytest.mark.slow
+
 
 def any_answers(random, growth):
     scale = random.choice((1, 2, 5, 10))

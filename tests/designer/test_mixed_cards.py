@@ -15,6 +15,8 @@ from planner.engine.rules.report import FAULTS
 from tests.recommendation.designs import faults
 from tests.support.clusters import CARDS, for_any_cluster, seeded
 
+pytestmark = pytest.mark.slow
+
 
 def with_cards(storage, *cards, **answers):
     named = {f"Slot {number}": card for number, card in enumerate(cards, 1)}

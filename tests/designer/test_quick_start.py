@@ -18,6 +18,8 @@ from planner.engine.rules import check
 from planner.engine.schema import Vm, VmNic
 from tests.sizing.answer_sets import SETS, THREE_NODES, answers_of
 
+pytestmark = pytest.mark.slow
+
 # The fields of a derived plan that come from answers and are therefore not assumptions.
 ANSWERED = (
     "format title client/name environment windows_server edition storage/type powered_off_vms",

@@ -89,6 +89,7 @@ def test_plain_answer_changes_only_its_own_fields_and_assumes_nothing(given, fie
     assert found.assumed == ()
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("name", "given"),
     [

@@ -78,6 +78,7 @@ def misspellings(source):
     return mistakes
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     "module", MODULES, ids=lambda module: f"{module.parent.name}/{module.name}"
 )

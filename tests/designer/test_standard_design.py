@@ -75,11 +75,13 @@ def assert_private(plan):
     assert lines_with_mark(plan_json.dumps(copy_of(marked(plan)))) == []
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", NAMES)
 def test_no_text_of_an_example_reaches_the_next_client(name):
     assert_private(example(name))
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(count_cases(5 * len(KINDS), len(KINDS))))
 def test_no_text_of_any_job_reaches_the_next_client(seed):
     assert_private(job(seed))
@@ -131,6 +133,7 @@ def test_vm_vlans_leave_no_network_behind():
     assert len(copy.networks_for("vm")) == 1
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("storage", STORAGE)
 @pytest.mark.parametrize("hardware", [{}, {"nodes": 2, "server_model": "PowerEdge R660"}])
 def test_copy_equals_a_new_plan_with_the_same_hardware(storage, hardware):
@@ -144,6 +147,7 @@ def test_copy_equals_a_new_plan_with_the_same_hardware(storage, hardware):
     assert check(copy, stage="proposal").verdict == "supported"
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", COMPLETE)
 def test_handmade_design_keeps_its_cabling_and_has_addresses_and_a_verdict(name):
     source = marked(example(name))

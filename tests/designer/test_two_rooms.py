@@ -18,6 +18,8 @@ from planner.engine.rules import check
 from planner.engine.rules.report import FAULTS
 from tests.support.usual_changes import available_changes
 
+pytestmark = pytest.mark.slow
+
 STORAGE = {"iSCSI": "iscsi", "FC": "fibre_channel", "S2D": "storage_spaces_direct"}
 
 

@@ -63,6 +63,7 @@ def test_server_with_fewer_ports_shares_its_team(mixed):
     assert faults(mixed) == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "answers",
     [

@@ -5,6 +5,8 @@ The scripts and the workbook are part of the build kit.
 
 from dataclasses import replace
 
+import pytest
+
 from planner.engine.change_plan.build_obstacle import build_obstacle
 from planner.engine.core.dates.lifecycle import upgrade_obstacle
 from planner.engine.documents.build_steps.plan_terms import is_rolling_upgrade
@@ -13,6 +15,8 @@ from planner.engine.documents.build_workbook.sheets import editable_registers, r
 from planner.engine.importers.build_workbook.entered_values import read_entered_values
 from planner.engine.importers.build_workbook.upload import NotABuildWorkbookError, UploadedSheet
 from tests.support.any_plan import BENT, INVENTED, for_any
+
+pytestmark = pytest.mark.slow
 
 SMALL = 1000  # VMs
 

@@ -23,6 +23,8 @@ from tests.documents.chapters.work.test_change_plan import steps_of, text_of
 from tests.documents.proposal import test_promises as proposal
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 
 @cache
 def beside():

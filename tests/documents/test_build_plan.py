@@ -32,6 +32,8 @@ from tests.support.builders import EXAMPLES, a_plan
 from tests.support.generated import select_cases
 from tests.support.large_plans import plan_of
 
+pytestmark = pytest.mark.slow
+
 # A two-node plan and a plan with open questions. The other plans are marked as slow.
 QUICK = ("article-3nic-iscsi", "half-done-2019")
 NAMES = sorted(file.stem for folder in (EXAMPLES, DESIGNS) for file in folder.glob("*.json"))
@@ -47,7 +49,6 @@ def ink_box(page):
     return [edge * 210 / picture.width for edge in picture.getbbox()[:3]]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     [

@@ -110,6 +110,7 @@ def test_only_new_switches_are_mounted_and_the_fabric_warning_comes_first(owned)
     assert "different fabrics" in warning.text
 
 
+@pytest.mark.slow
 def test_second_page_of_a_sheet_names_its_team_and_has_more_than_the_firewall_rules():
     pdf = clusterwright.pdf(plan_named("example:iscsi-6node-2022"), part="preparation")
     page = " ".join(pypdf.PdfReader(io.BytesIO(pdf)).pages[2].extract_text().split())
@@ -118,6 +119,7 @@ def test_second_page_of_a_sheet_names_its_team_and_has_more_than_the_firewall_ru
     assert page.index("During the build") < page.index("Firewall rule")
 
 
+@pytest.mark.slow
 def test_vm_sizes_include_the_disks_and_share_the_page_of_the_cabling():
     pdf = clusterwright.pdf(quick_start({}), part="build")
     page = " ".join(pypdf.PdfReader(io.BytesIO(pdf)).pages[2].extract_text().split())

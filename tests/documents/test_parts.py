@@ -29,6 +29,8 @@ from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
 from tests.recommendation.designs import drawn_design
 
+pytestmark = pytest.mark.slow
+
 LAB = {
     "environment": "lab",
     "windows_server": "2025",

@@ -63,6 +63,7 @@ def test_every_step_is_unique_and_uses_cmdlets_of_its_cluster(name):
         assert {pair for pair in used if not exists(side.windows_server, pair)} == set(), step.key
 
 
+@pytest.mark.slow
 def test_change_plan_contains_the_build_and_prints_the_waves_steps_once():
     plan = replacement("handover")
     titles = [block.title for block in blocks_of(plan, StepBlock)]

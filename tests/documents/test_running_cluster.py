@@ -17,6 +17,8 @@ from tests.documents.conftest import INFO
 from tests.documents.corpus import texts_of
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 TODAY = running_cluster()
 ASSUMED = ("Backup interval", "Antivirus exclusions", "CHAP", "LAN-A port 1", "CSV01", "iqn.")
 

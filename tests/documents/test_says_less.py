@@ -18,6 +18,8 @@ from tests.support.printed_jobs import FC, ISCSI, changed, migration, new_cluste
 from tests.support.requests import plan_text
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 
 def tables(plan, part=None, info=INFO):
     sections = build_plan(plan, check(plan), info, part).sections

@@ -15,6 +15,8 @@ from tests.documents.proposal import test_promises as proposal
 from tests.documents.replacements import replacement
 from tests.support.builders import a_plan
 
+pytestmark = pytest.mark.slow
+
 ROWS = (
     Vm(name="DC-1"),
     Vm(name="SQL", count=2),

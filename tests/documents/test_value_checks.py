@@ -15,6 +15,8 @@ from planner.engine.documents.change_steps.blank_scopes import BlankScopes
 from tests.build.simulated_cluster import PWSH
 from tests.documents.chapters.work.test_folded_tasks import blocks_of, more_memory, planned
 
+pytestmark = pytest.mark.slow
+
 
 def test_task_requires_the_values_of_its_rollback_but_not_of_optional_or_other_steps():
     def step(network):

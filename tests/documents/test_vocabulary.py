@@ -171,6 +171,7 @@ def test_assumed_values_name_nothing_that_the_plan_lacks(name):
     assert misplaced_assumptions(plan_named(name)) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("version", "kind", "nics"),
     [("2008r2", "FC", "3 x 1"), ("2016", "SAS", "4 x 10"), ("2019", "SMB", "4 x 25")],

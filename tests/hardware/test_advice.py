@@ -19,6 +19,8 @@ from tests.support.builders import example
 from tests.support.cluster_reports import parsed, report_of
 from tests.support.generated import count_cases
 
+pytestmark = pytest.mark.slow
+
 REPORTED = replace(example("iscsi-2node-2025"), vms=())
 
 

@@ -47,6 +47,7 @@ def contradictions(plan):
     }
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("server", "expected"),
     [
@@ -227,6 +228,7 @@ def test_contradiction_is_a_risk(server, expected):
     assert contradictions(quick_start({"server": server})) == dict.fromkeys(expected, Level.RISK)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("card", "ports", "expected"),
     [

@@ -26,6 +26,8 @@ from tests.designs import DESIGNS
 from tests.designs.windows_2022 import switchless_2022
 from tests.support.builders import a_nic, a_node, a_plan, an_hba, example
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def plan():

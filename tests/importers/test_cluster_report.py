@@ -35,6 +35,7 @@ def places(part, path=()):
             yield from places(value, (*path, key))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [7])
 def test_report_with_random_values_is_rejected_or_yields_valid_plan(seed):
     chance = random.Random(seed)  # noqa: S311 - no secret

@@ -137,6 +137,7 @@ def test_healthy_report_is_a_complete_check_without_faults(storage):
     )
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("storage", "place", "value", "kind", "part"), FAULTY_STATES)
 def test_fault_is_a_risk_and_drift_until_it_is_repaired(storage, place, value, kind, part):
     healthy = healthy_plan(storage)
@@ -152,6 +153,7 @@ def test_fault_is_a_risk_and_drift_until_it_is_repaired(storage, place, value, k
     assert lay_over(read({}, storage, LATER), plan).plan.observed == ()
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("storage", "place", "value"), [case[:3] for case in FAULTY_STATES])
 def test_missing_or_malformed_state_is_neither_a_fault_nor_a_pass(storage, place, value):
     sick = new_plan(read({place: value}, storage))
@@ -165,6 +167,7 @@ def test_missing_or_malformed_state_is_neither_a_fault_nor_a_pass(storage, place
         assert lay_over(report, sick).plan.observed == sick.observed
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", HARMLESS)
 def test_unusual_but_healthy_state_is_no_risk(name):
     storage, edits, minor_kinds = HARMLESS[name]

@@ -4,6 +4,7 @@ import csv
 import io
 from dataclasses import replace
 
+import pytest
 from hypothesis import given, settings, strategies as st
 
 from planner.engine import plan_json, sandbox
@@ -20,6 +21,8 @@ from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.schema import Vm, VmDisk, VmNic
 from tests.importers.vms.test_vm_exports import read
 from tests.support.builders import a_plan, a_volume, storage
+
+pytestmark = pytest.mark.slow
 
 HOSTILE = (
     *("=1+1", "@SUM(A1)", "-1", "+1", "1e999", "nan", "9" * 400, "<b>", "'", '"', ";", "16,384"),

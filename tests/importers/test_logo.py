@@ -12,6 +12,8 @@ from planner.engine.core.branding import LOGO_MAX_BYTES
 from planner.engine.importers import logo
 from planner.engine.importers.logo import NotALogoError, logo_from_image
 
+pytestmark = pytest.mark.slow
+
 RED, BLUE = (255, 0, 0), (0, 0, 255)
 
 

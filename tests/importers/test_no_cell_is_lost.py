@@ -28,6 +28,8 @@ from planner.web.teams.price_list import PriceForm
 from tests.support.builders import a_plan
 from tests.support.generated import count_cases
 
+pytestmark = pytest.mark.slow
+
 NAMES = ("ash", "elm", "fir", "oak", "yew", "larch", "maple", "rowan")
 SIZES = ("64", "128", "256 GB", "1 TB", "1.024")
 PRICES = ("9000", "14.000", "12500.50")

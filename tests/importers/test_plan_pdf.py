@@ -8,6 +8,8 @@ from planner.engine import sandbox
 from planner.engine.importers import plan_pdf
 from planner.engine.importers.plan_pdf import MAX_BYTES, NotAPlanFile, plan_from_pdf
 
+pytestmark = pytest.mark.slow
+
 PLAN = '{"format": "cluster-plan/1", "title": "\u00dcber"}\n'
 
 

@@ -107,6 +107,7 @@ def review(generated, quote, seed):
     return outcome.questions
 
 
+@pytest.mark.slow
 def test_generated_quotes_are_read_correctly_or_asked_about():
     questions_of_all, questions_of_complete = [], []
     for seed in range(count_cases(1500, sample=150)):
@@ -135,6 +136,7 @@ def upload(generated):
     return source.quote
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "traits",
     [{"hidden rows"}, {"other sheets"}, {"currency in format", "foreign"}],

@@ -53,6 +53,7 @@ def test_quick_start_from_a_vmware_export_stays_a_migration_when_answers_change(
     assert len(changed.nodes) == 5
 
 
+@pytest.mark.slow
 def test_cluster_report_creates_an_existing_cluster_but_leaves_a_planned_one_alone():
     planned = example("iscsi-2node-2025")
     report = report_bytes(planned)

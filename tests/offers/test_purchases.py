@@ -54,6 +54,7 @@ def advised(recommendation):
     return [purchase for change in recommendation.changes for purchase in change.purchases]
 
 
+@pytest.mark.sampled(1)
 @for_both_jobs
 @pytest.mark.parametrize("case", RECOMMENDED)
 def test_recommended_purchases_are_ordered_and_priced(is_running, case):
@@ -159,6 +160,7 @@ def test_controller_stays_on_order_with_another_storage_type(is_running):
     assert ordered(answered(plan, storage="fibre_channel"))[CONTROLLER] == 1
 
 
+@pytest.mark.sampled(2)
 @for_both_jobs
 @pytest.mark.parametrize(
     ("pattern", "value", "expected"),

@@ -24,6 +24,8 @@ from planner.services.offers.offer_defaults import new_offer
 from tests.documents.proposal.reading import sheet
 from tests.support.offers import TODAY, offer_for
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture(scope="module")
 def plans():

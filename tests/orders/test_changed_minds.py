@@ -19,6 +19,8 @@ from planner.web.links.replies import WITHDRAWN
 from tests.orders.deal import Deal, assessment, change, with_memory
 from tests.support.projects import current_status, save
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture
 def assessed(team, alice):
@@ -30,6 +32,7 @@ def assessed(team, alice):
     return deal
 
 
+@pytest.mark.slow
 def test_ordered_assessment_sells_no_planned_change(assessed):
     assessed.mark_ordered("A")
     assessed.go_live("A")
@@ -42,6 +45,7 @@ def test_ordered_assessment_sells_no_planned_change(assessed):
     assert assessed.page("plan-order", "A").texts("//h1")[0].startswith("The change")
 
 
+@pytest.mark.slow
 def test_send_says_that_the_change_replaces_the_assessment(assessed):
     assert "order for the assessment ends" not in assessed.text("plan-proposal-send")
 
@@ -97,6 +101,7 @@ def test_page_that_did_not_announce_a_withdrawal_withdraws_nothing(deal):
     assert not deal.version(1).new_dates.exists()
 
 
+@pytest.mark.slow
 def test_order_that_was_signed_before_publishing_is_asked_about(deal):
     deal.price().publish()
     day = timezone.localdate() - datetime.timedelta(days=1)
@@ -109,6 +114,7 @@ def test_order_that_was_signed_before_publishing_is_asked_about(deal):
     assert date(day) in deal.text("plan-history")
 
 
+@pytest.mark.slow
 def test_after_a_withdrawal_everybody_compares_with_the_order(deal, clock):
     deal.price().publish().accept(1, "B")
     deal.price(day_rate=1100).publish().accept(2, "A")
@@ -126,6 +132,7 @@ def test_after_a_withdrawal_everybody_compares_with_the_order(deal, clock):
     assert "prices have not changed" not in news
 
 
+@pytest.mark.slow
 def test_new_link_lasts_until_the_dates_that_it_shows(deal):
     deal.price().publish().sign(1, "B")
     ShareLink.objects.all().delete()
@@ -137,6 +144,7 @@ def test_new_link_lasts_until_the_dates_that_it_shows(deal):
     assert timezone.localdate(link.expires_at) > calendar(sent).end
 
 
+@pytest.mark.slow
 def test_client_reads_which_option_can_still_be_accepted(deal):
     deal.price().publish().accept(1, "B")
     save(deal.option("B"), deal.user, lambda plan: with_memory(plan, 768))

@@ -92,6 +92,7 @@ def list_price(deal, name, cents):
     save_price_list(team=team, prices=[listed], seen=list_digest(price_list(team)), by=deal.user)
 
 
+@pytest.mark.everyday
 @pytest.mark.parametrize(
     ("name", "stays_approved"), [(ITEMS["training"].title, False), ("Coffee", True)]
 )
@@ -116,6 +117,7 @@ def lapse_reasons(deal):
     return " ".join(explain_lapse(review, current) for review in lapsed)
 
 
+@pytest.mark.everyday
 def test_approval_that_did_not_record_the_comparison_stays_valid(migration, bob):
     enter(migration.price(), COMPLETE)
     approve(migration, bob)

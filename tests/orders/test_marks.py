@@ -16,6 +16,8 @@ from tests.support.projects import current_status, save
 from tests.support.stages import publish_plan, upload_report
 from tests.web.design.pages import visit
 
+pytestmark = pytest.mark.slow
+
 DAY = datetime.timedelta(days=1)
 
 

@@ -22,6 +22,7 @@ from tests.services.test_project_locks import wait_until_blocked
 pytestmark = [
     pytest.mark.skipif(connection.vendor != "postgresql", reason="SQLite has no row locks"),
     pytest.mark.django_db(transaction=True),
+    pytest.mark.everyday,
 ]
 
 

@@ -17,6 +17,8 @@ from planner.models import Team
 from tests.orders.machine import KINDS, OrderMachine
 from tests.second_week.action_counts import PROPERTY
 
+pytestmark = pytest.mark.everyday
+
 SEQUENCES = int(os.environ.get("TEST_ORDERS", "20"))
 PER_SEED = 10 if SEQUENCES < 100 else 50
 

@@ -2,59 +2,53 @@
 
 import pytest
 
-from bench.suite import correct, still_exists
-from tests.support.slow_tests import SLOW_LIST, read_slow_list, write_slow_list
-from tests.support.time_limits import GROUPS, corrected_count, limit_of
+from planner.paths import ROOT
+from tests.support.slow_tests import SLOW_FOLDERS, is_slow, mark_slow_tests
+
+
+class Case:
+    """Stands in for a collected test."""
+
+    def __init__(self, nodeid, *marks):
+        self.nodeid, self.marks = nodeid, {mark.name: mark for mark in marks}
+
+    def get_closest_marker(self, name):
+        return self.marks.get(name)
+
+    def add_marker(self, name):
+        self.marks[name] = getattr(pytest.mark, name)
 
 
 @pytest.mark.parametrize(
-    ("test", "group"),
+    ("folder", "markers", "expected"),
     [
-        ("tests/web/test_page.py::test_syntax_is_highlighted", "ordinary"),
-        ("tests/web/design/test_page.py::test_step_is_saved", "wizard"),
-        ("tests/rules/test_quorum.py::test_votes", "results"),
-        ("tests/rules/test_examples.py::test_price", "always"),
+        ("rules", [], False),
+        ("rules", ["very_slow"], True),
+        ("build", [], True),
+        ("build", ["everyday"], False),
+        ("web", ["browser"], True),
+        ("web", ["database"], True),
+        ("web", ["database", "everyday"], False),
+        ("web", ["database", "everyday", "slow"], True),
     ],
 )
-def test_highest_matching_limit_applies(test, group):
-    assert limit_of(test) == GROUPS[group]["seconds"]
+def test_folder_and_markers_decide_whether_a_test_is_slow(folder, markers, expected):
+    marks = [getattr(pytest.mark, name) for name in markers]
+    case = Case(f"tests/{folder}/test_x.py::test_x", *marks)
+
+    mark_slow_tests([case])
+
+    assert is_slow(case) == expected
 
 
-@pytest.mark.parametrize(
-    ("times", "before", "after"),
-    [
-        pytest.param([0.5], 1, 0, id="expensive"),
-        pytest.param([0.01], 0, 1, id="cheap"),
-        pytest.param([0.15], 1, 1, id="a little over the limit"),
-        pytest.param([0.07], 0, 0, id="a little under the limit"),
-        pytest.param([0.03] * 20, 20, 3, id="sweep"),
-        pytest.param([0.5] * 20, 20, 1, id="sweep of expensive cases"),
-    ],
-)
-def test_only_a_clear_difference_moves_cases(times, before, after):
-    assert corrected_count(times, 0.1, before) == after
+def test_sample_counts_only_the_cases_that_are_not_slow_anyway():
+    cases = [Case(f"tests/test_x.py::test_x[{n}]", pytest.mark.sampled(2)) for n in range(4)]
+    cases[0].add_marker("slow")
+
+    mark_slow_tests(cases)
+
+    assert [is_slow(case) for case in cases] == [True, False, False, True]
 
 
-def test_update_keeps_unmeasured_tests_and_drops_deleted_ones(request, tmp_path):
-    kept, deleted = request.node.nodeid, "tests/test_gone.py::test_gone"
-    added = "tests/test_new.py::test_new"
-
-    write_slow_list(correct({kept: 2, deleted: 0}, {added: [9]}), tmp_path / "slow.txt")
-
-    assert read_slow_list(tmp_path / "slow.txt") == {kept: 2, added: 0}
-
-
-@pytest.mark.parametrize("group", GROUPS)
-def test_limits_name_existing_tests(group):
-    for path in GROUPS[group]["paths"]:
-        exists = (
-            still_exists(f"tests/{path}") if "::" in path else (SLOW_LIST.parent / path).exists()
-        )
-        assert exists, path
-
-
-@pytest.mark.parametrize("group", ["always", "proven"])
-def test_safeguards_without_a_limit_are_not_listed_as_slow(group):
-    safeguards = tuple(f"tests/{path}" for path in GROUPS[group]["paths"])
-
-    assert [test for test in read_slow_list() if test.startswith(safeguards)] == []
+def test_slow_folders_exist():
+    assert [folder for folder in SLOW_FOLDERS if not (ROOT / folder).is_dir()] == []

@@ -3,11 +3,14 @@
 import pkgutil
 from importlib import import_module
 
+import pytest
 from hypothesis import given, settings, strategies as st
 
 import clusterwright
 import planner
 from tests.support.generated import ENTRY_POINTS
+
+pytestmark = pytest.mark.slow
 
 
 def generate_cases():

@@ -12,6 +12,8 @@ from planner.services.plans.saving import create_plan
 from tests.support import guard
 from tests.support.builders import a_node, a_plan
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture
 def row(alice, team):

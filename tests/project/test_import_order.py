@@ -5,6 +5,8 @@ import sys
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     "module", ["acceptance.test_cases", "change_steps", "build_steps.migration.kept_hosts.stages"]

@@ -12,7 +12,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.teams import members, teams
 from tests.support.builders import a_plan
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 
 @pytest.mark.parametrize(("size", "status"), [(2_000, 302), (20_000, 413)])
@@ -67,6 +67,7 @@ def test_removing_owner_revokes_invitations_sent_by_that_owner(team, alice, bob)
     assert [each.email for each in team.invitations.open()] == ["new@example.org"]
 
 
+@pytest.mark.slow
 def test_documents_imports_and_api_are_rate_limited_per_user(sign_in, alice, bob, team, settings):
     settings.ACCOUNT_RATE_LIMITS = dict.fromkeys(("document", "import", "api"), "1/m/user")
     row = create_plan(team=team, plan=a_plan(), by=alice)

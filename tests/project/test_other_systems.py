@@ -34,6 +34,7 @@ def windows(monkeypatch, tmp_path):
         monkeypatch.delattr(os, name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", [["check", EXAMPLES / "iscsi-2node-2025.json"], ["help"]])
 def test_command_runs_without_unix_only_modules(command):
     done = subprocess.run([sys.executable, "-c", CODE, *command], capture_output=True, text=True)

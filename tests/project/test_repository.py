@@ -132,6 +132,7 @@ def imported_packages():
     return names - set(sys.stdlib_module_names) - {"clusterwright", "planner"}
 
 
+@pytest.mark.slow
 def test_every_imported_package_is_declared():
     declared = {canonicalize_name(each.name) for each in declared_requirements(["postgres", "s3"])}
     homes = packages_distributions()
@@ -145,6 +146,7 @@ def test_every_imported_package_is_declared():
     assert missing == []
 
 
+@pytest.mark.slow
 def test_every_benchmark_and_tool_can_be_imported():
     """Most have no other test. A separate process keeps their settings out of ours."""
     files = [*ROOT.glob("bench/**/*.py"), *ROOT.glob("tools/*.py")]

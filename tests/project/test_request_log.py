@@ -13,6 +13,8 @@ from planner.services.plans.saving import create_plan
 from planner.web.http.request_log import LineFormatter, NoSecrets, access_log, without_secrets
 from tests.support.builders import a_plan
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.mark.parametrize("end", ["\n", "\r", "\x0b", "\x1b[2K", "\x85", "\u2028"])
 def test_control_characters_in_log_message_cannot_forge_lines(end):

@@ -113,6 +113,7 @@ def test_sleeping_subprocess_is_stopped_at_time_limit(run):
     assert time.monotonic() - started < 10
 
 
+@pytest.mark.slow
 def test_cpu_time_limit_ends_busy_subprocess_without_help_from_parent_process(tmp_path):
     """If the parent is killed, the subprocess's own CPU time limit must still end it."""
     code = "from planner.engine import sandbox; sandbox.limit_process(1024, 1)\nwhile True: pass"

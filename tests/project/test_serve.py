@@ -14,6 +14,8 @@ from django.db import connection, transaction
 
 from planner.management.commands import serve
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def installed(settings, tmp_path):

@@ -11,6 +11,8 @@ from django.urls import reverse
 from planner.env import env_secret
 from planner.services.background.comment_notifications import absolute_url
 
+pytestmark = pytest.mark.everyday
+
 FILE = Path(__file__).resolve().parent.parent.parent / "planner" / "settings.py"
 READ = ("ALLOWED_HOSTS", "PORT", "PUBLIC_URL")
 

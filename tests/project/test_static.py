@@ -11,6 +11,8 @@ from django.contrib.staticfiles import finders
 
 from assets import bootstrap, font, print_fonts
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).resolve().parent.parent.parent
 STATIC = ROOT / "static"
 STYLES = ["vendor/bootstrap-5.3.9/bootstrap.css", "css/app.css"]

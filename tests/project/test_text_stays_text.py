@@ -53,6 +53,8 @@ from tests.documents.proposal.reading import Html, no_pictures, plain, word_text
 from tests.documents.test_content import a_document
 from tests.support.builders import a_node, a_plan
 
+pytestmark = pytest.mark.slow
+
 PIECES = (
     *("=1+1", "+1", "-1", "@SUM(A1)", "\uff1d1", '=HYPERLINK("http://x")', "{=1}", "0012", "1e5"),
     *(";", ",", '"', "'", "\t", "\n", "\r\n", " ", "\u00a0", "a", "Müller", "\u201ex\u201c", "\\"),

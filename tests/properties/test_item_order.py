@@ -3,11 +3,15 @@
 from collections import Counter
 from dataclasses import fields, is_dataclass, replace
 
+import pytest
+
 from planner.engine.analysis.capacity.licenses import licenses
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import owned_pieces, pieces
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
+
+pytestmark = pytest.mark.everyday
 
 GUESTS = ("Windows Server 2019", "Windows Server 2022", "Debian 12")
 

@@ -2,6 +2,8 @@
 
 from itertools import combinations
 
+import pytest
+
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.failures.effects import Symptom
 from planner.engine.designer.quick_start import quick_start
@@ -11,6 +13,8 @@ from planner.web.parts.wizard_steps.finding_steps import step_of
 from planner.web.parts.wizard_steps.steps import STEPS
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.single_failures import single_failures, unavailable_vms
+
+pytestmark = pytest.mark.everyday
 
 NETWORK_PARTS = ("nic", "hba", "card", "switch", "fabric")
 REDUNDANT_PARTS = (*NETWORK_PARTS, "node", "controller", "drive", "feed", "witness")

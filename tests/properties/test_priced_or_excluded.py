@@ -21,6 +21,8 @@ from tests.support.offers import offer_for
 from tests.support.purchases import client_hardware, in_price_units
 from tests.support.usual_changes import available_changes
 
+pytestmark = pytest.mark.everyday
+
 NODE_CHANGES = (  # a field, its value today and its value afterward
     ("tpm", "1.2", "2.0"),
     ("ecc_memory", False, True),
@@ -83,6 +85,7 @@ def test_every_purchase_is_priced_or_excluded(seed):
             assert word in " ".join(unpriced_purchase_remarks(proposal)).lower()
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("group", "optional", "is_excluded"),
     [("hardware", False, False), ("hardware", True, True), ("services", False, True)],

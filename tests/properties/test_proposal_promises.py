@@ -6,6 +6,8 @@ A proposal simulates one of each group of identical components. These tests fail
 from dataclasses import replace
 from itertools import permutations
 
+import pytest
+
 from planner.engine.analysis.capacity.owned_licenses import is_licensed_for
 from planner.engine.analysis.failures import Component, failure_matrix, simulate_failure
 from planner.engine.analysis.failures.components import components_of
@@ -27,6 +29,8 @@ from planner.engine.offers.stored_texts import clause_of
 from planner.engine.schema import Requirement
 from tests.support.clusters import any_answers, any_cluster, for_any_cluster
 from tests.support.offers import TODAY, offer_for
+
+pytestmark = pytest.mark.everyday
 
 REDUNDANT = ("connection", "switch", "power", "controller", "drive", "server")
 SUBJECTS_BY_MEASURE = {

@@ -20,6 +20,8 @@ from tests.documents.chapters.work.test_change_plan import text_of
 from tests.support.faults import DEAD_NIC, NO_STORAGE, NODE_DOWN, WITNESS, cluster_with, fault
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.everyday
+
 PROMISE = "You can service one node at a time"
 
 

@@ -31,6 +31,8 @@ from tests.support.guessed_jobs import (
 )
 from tests.support.offers import offer_for
 
+pytestmark = pytest.mark.everyday
+
 MEMORY_RULE = "capacity.too-little-memory-after-failures"
 CORES_RULE = "processors.too-many-vcpus-after-failures"
 
@@ -52,6 +54,7 @@ def printed(plan, **values):
     return document_html(document(prepared, INFO))
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", sorted({*range(count_cases(300, 8)), 36}))
 def test_nothing_is_held_against_the_client_because_of_a_guess(seed):
     assert held_against_client(job(seed)) == []

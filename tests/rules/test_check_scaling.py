@@ -12,6 +12,8 @@ import pytest
 from planner.engine.rules import RULES, check
 from tests.support.builders import example
 
+pytestmark = pytest.mark.slow
+
 FEW = 60
 EXAMPLE_NAMES = ("iscsi-6node-2022", "s2d-4node-2022", "half-done-2019", "broken-everything")
 

@@ -237,6 +237,7 @@ def test_rule_pack_version_consists_of_date_and_hash():
     assert len(digest) == 10
 
 
+@pytest.mark.slow
 def test_rules_import_only_modules_from_rule_pack_folders():
     code = (
         "import sys, planner.engine.rules; "
@@ -256,6 +257,7 @@ def test_rule_pack_hash_fails_if_a_folder_is_missing(tmp_path):
         _digest(tmp_path)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("folder", PACK_FOLDERS)
 def test_editing_file_in_any_rule_pack_folder_changes_rule_pack_hash(folder, tmp_path):
     for each in PACK_FOLDERS:

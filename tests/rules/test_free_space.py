@@ -62,6 +62,7 @@ def test_measured_space_overrides_larger_virtual_disks():
     assert levels(measured(1000, 400)) == {}
 
 
+@pytest.mark.slow
 def test_nearly_full_volume_is_extended_although_its_disks_would_fit():
     today = measured(5000, 4600)
 
@@ -90,6 +91,7 @@ def test_new_array_is_sized_for_the_measured_data():
     assert levels(change) == {}
 
 
+@pytest.mark.slow
 def test_outgrown_guess_gives_a_question_and_a_task():
     change = with_vm_count(start_change(running_cluster()), 36)
 

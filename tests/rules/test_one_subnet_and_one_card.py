@@ -26,6 +26,7 @@ def on_one_subnet(model, job=new_cluster):
     return new_cluster(storage) if job is new_cluster else job(storage=storage, networks=None)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("job", [new_cluster, running_cluster])
 @pytest.mark.parametrize(
     ("model", "expected"),

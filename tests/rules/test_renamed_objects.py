@@ -18,6 +18,8 @@ from planner.engine.core.structure import field_annotations, part_of
 from planner.engine.rules import check
 from tests.support.any_plan import BENT, SOUND, for_any
 
+pytestmark = pytest.mark.slow
+
 TURNED = str.maketrans(
     ascii_lowercase + ascii_uppercase,
     ascii_lowercase[13:] + ascii_lowercase[:13] + ascii_uppercase[13:] + ascii_uppercase[:13],

@@ -3,6 +3,8 @@
 import re
 from typing import get_args
 
+import pytest
+
 from planner.engine.documents.chapters.reasoning.findings import ORIGINS
 from planner.engine.rules import RULES, Level
 from planner.engine.rules.facts import Origin, facts
@@ -54,6 +56,7 @@ def test_every_fact_is_one_sentence():
     assert [fact.id for fact in facts().values() if not sentence.fullmatch(fact.text)] == []
 
 
+@pytest.mark.slow
 def test_every_fact_id_in_the_source_code_is_in_the_index():
     prefixes = "|".join({key.rpartition("-")[0] for key in facts()} | {"U"})
     files = (ROOT / "planner").rglob("*.py")

@@ -10,6 +10,8 @@ import re
 from pathlib import Path
 from typing import get_args
 
+import pytest
+
 from planner.engine.core.plan import Plan
 from planner.engine.core.references import ref_of
 from planner.engine.core.structure import field_annotations, part_of, shape_of
@@ -115,6 +117,7 @@ def test_every_new_plan_field_is_marked_as_added_so_fingerprints_stay_unchanged(
     assert always_written == expected, "A new field needs added=True, or fingerprints will change."
 
 
+@pytest.mark.slow
 def test_every_plan_field_named_in_python_or_toml_string_exists():
     source = ROOT / "planner"
     paths = [*source.rglob("*.py"), *source.rglob("*.toml")]

@@ -44,6 +44,8 @@ from tests.second_week.story import YEARS, seeds
 from tests.second_week.week import Week
 from tests.support.generated import count_cases
 
+pytestmark = pytest.mark.everyday
+
 ROUNDS = int(os.environ.get("TEST_ROUNDS", "2"))
 DAYS_BETWEEN = (0, 0, 0, 1, 3, 8, 35)  # The longest gap outlasts a proposal's validity.
 ANY_WEEK = {

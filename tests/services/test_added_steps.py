@@ -14,6 +14,8 @@ from planner.services.build.done_tasks import done_tasks
 from planner.services.plans.saving import create_plan
 from tests.support.kept_hosts import three_esxi_hosts
 
+pytestmark = pytest.mark.everyday
+
 RELEASING = ("retire-vcenter", "detach-datastores", "unmap-datastores")
 SINCE_1_4 = (*RELEASING, "rehearse-instant-recovery", "review-source-vms", "migrate")
 

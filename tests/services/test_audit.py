@@ -17,7 +17,7 @@ from planner.services.teams.audit_verification import (
 )
 from tests.support.builders import example
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 
 @pytest.fixture
@@ -57,6 +57,7 @@ def test_untouched_event_chain_passes_verification(events, team):
     assert first_broken_event(team) is None
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("column", CHANGES)
 def test_changed_event_column_is_detected(events, team, column):
     events.filter(number=2).update(**{column: CHANGES[column]})

@@ -32,6 +32,7 @@ def _read_anew():
     document_format.cache_clear()
 
 
+@pytest.mark.slow
 def test_document_cache_key_depends_on_every_project_module_that_pdf_process_imports():
     command = [sys.executable, "-c", LOADED]
     loaded = subprocess.run(command, cwd=ROOT, check=True, capture_output=True, text=True).stdout

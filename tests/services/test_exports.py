@@ -21,7 +21,7 @@ from planner.services.releases import release_plan
 from planner.services.teams import teams
 from tests.support.builders import a_plan
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 NOW = datetime(2026, 3, 1, 12, tzinfo=UTC)
 LEASE = timedelta(minutes=10)  # as configured in conftest.py

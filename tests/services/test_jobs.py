@@ -14,7 +14,7 @@ from planner.services.documents import exports
 from planner.services.plans.saving import create_plan, delete_plans
 from tests.support.builders import a_plan
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 NOW = datetime(2026, 3, 1, 12, tzinfo=UTC)
 LEASE = timedelta(minutes=10)  # as configured in conftest.py

@@ -30,6 +30,7 @@ ROUNDS = 6
 pytestmark = [
     pytest.mark.skipif(connection.vendor != "postgresql", reason="SQLite has no row locks"),
     pytest.mark.django_db(transaction=True),
+    pytest.mark.everyday,
 ]
 
 

@@ -22,6 +22,8 @@ from planner.services.background import jobs, webhooks
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture
 def program(settings):

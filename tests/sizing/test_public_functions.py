@@ -9,6 +9,8 @@ import pytest
 from clusterwright import size
 from planner.engine.designer.quick_start import quick_start
 
+pytestmark = pytest.mark.slow
+
 ANSWERS = {
     "client": "Fabrikam",
     "windows_server": "2022",

@@ -125,6 +125,7 @@ def check_against_the_solver(seeds):
     assert more <= len(seeds) / 100
 
 
+@pytest.mark.slow
 def test_node_count_matches_exact_solver():
     check_against_the_solver(range(60))
 
@@ -197,6 +198,7 @@ def cheapest_by_trying(plan, work, server):
     )
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(12))
 def test_server_choices_match_brute_force_totals_cheapest_first(seed):
     random = Random(seed)  # noqa: S311 - sizes, no secrets

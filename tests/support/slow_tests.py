@@ -1,19 +1,21 @@
 """Decides which tests are slow, and reports the slow tests that a run left out."""
 
-import math
 from collections import Counter
-from pathlib import Path
 
 import pytest
 
 SLOW_MARKERS = ("slow", "very_slow")
 OUTPUT_KEY = "slow_tests_left_out"
-SLOW_LIST = Path(__file__).parents[1] / "slow.txt"
-HEADER = """\
-# Written by "python -m bench.suite --update" from measured times and time-limits.toml.
-# Each line names a test that exceeds its limit, and how many of its cases still run every day.
-"""
-SLOW_BY_MARKER = pytest.StashKey[bool]()
+# Most tests here start a browser, PowerShell, the PDF printer or a command, or try many designs.
+SLOW_FOLDERS = (
+    "tests/browser/",
+    "tests/build/",
+    "tests/cli/",
+    "tests/documents/pdf/",
+    "tests/documents/word/",
+    "tests/properties/",
+    "tests/recommendation/",
+)
 
 
 def default_to_everyday_tests(config):
@@ -27,35 +29,23 @@ def is_slow(item):
     return any(map(item.get_closest_marker, SLOW_MARKERS))
 
 
-def function_of(case_id):
-    return case_id.partition("[")[0]
-
-
-def read_slow_list(path=SLOW_LIST):
-    """Return the number of everyday cases of each test that was measured to be slow."""
-    lines = path.read_text("utf-8").splitlines()
-    entries = (line.split() for line in lines if line.startswith("tests/"))
-    return {test: int(count) for test, count in entries}
-
-
-def write_slow_list(counts, path=SLOW_LIST):
-    lines = (f"{test} {count}\n" for test, count in sorted(counts.items()))
-    path.write_text(HEADER + "".join(lines), "utf-8")
-
-
-def mark_slow_tests(items, everyday_counts):
-    """Mark as ``slow`` the cases that another marker or ``everyday_counts`` leaves out."""
-    cases = Counter()
+def mark_slow_tests(items):
+    """Mark the tests that are slow by their kind, and the cases beyond a test's sample."""
+    case_counts = Counter()
     for item in items:
-        test = function_of(item.nodeid)
-        is_marked = is_slow(item)
-        if not is_marked:
-            cases[test] += 1
-            if sampled := item.get_closest_marker("sampled"):
-                is_marked = cases[test] > sampled.args[0]
-        item.stash[SLOW_BY_MARKER] = is_marked
-        if is_marked or cases[test] > everyday_counts.get(test, math.inf):
+        if is_slow(item):
+            continue
+        test = item.nodeid.partition("[")[0]
+        case_counts[test] += 1
+        sampled = item.get_closest_marker("sampled")
+        is_beyond_sample = sampled and case_counts[test] > sampled.args[0]
+        if is_beyond_sample or (_is_of_slow_kind(item) and not item.get_closest_marker("everyday")):
             item.add_marker("slow")
+
+
+def _is_of_slow_kind(item):
+    needs_service = item.get_closest_marker("database") or item.get_closest_marker("browser")
+    return needs_service or item.nodeid.startswith(SLOW_FOLDERS)
 
 
 class LeftOutReport:

@@ -167,6 +167,7 @@ def without(plan, place):
     return replace(plan, **{name: () if isinstance(value, tuple) else None})
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("test", "example_name", "place"),
     [

@@ -156,6 +156,7 @@ def test_nested_html_in_message_is_flattened_to_plain_text():
     )
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "data",
     [

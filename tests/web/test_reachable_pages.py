@@ -188,6 +188,7 @@ def subpages(crawler, root, pages, routes):
     return found
 
 
+@pytest.mark.everyday
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize("job", JOB_PATHS)
 @pytest.mark.parametrize("role", ["guest", "viewer", "editor"])

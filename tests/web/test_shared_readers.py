@@ -68,6 +68,7 @@ def fields_without_reader(source):
             yield node.lineno
 
 
+@pytest.mark.slow
 def test_no_field_skips_the_shared_readers():
     places = []
     for path in Path(planner.web.__file__).parent.rglob("*.py"):

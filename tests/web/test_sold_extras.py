@@ -142,6 +142,7 @@ def test_recovery_host_is_ordered_only_if_it_was_priced(offered, alice, sold):
     assert len(list(sale_of(order).differences())) == len(sold)
 
 
+@pytest.mark.everyday
 @pytest.mark.parametrize(
     ("sold", "owners"),
     [

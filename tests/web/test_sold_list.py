@@ -63,6 +63,7 @@ def is_final(job):
     return draft(job.first, job.offer, job.user).is_final
 
 
+@pytest.mark.everyday
 def test_plan_lists_what_the_proposal_sells_and_excludes_none_of_it(offered):
     job = offered(request_for("new_cluster"), *OWN_LINES, hardware_support_years=5)
 

@@ -19,6 +19,8 @@ from tests.analysis.failures.designs import pool
 from tests.support.builders import a_plan, a_vm, a_vm_disk, example
 from tests.support.generated import count_cases
 
+pytestmark = pytest.mark.slow
+
 TWO_ROOMS = example("fc-8node-2025")
 
 

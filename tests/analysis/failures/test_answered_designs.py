@@ -65,6 +65,7 @@ def mesh(nodes, cables):
     )
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", ANSWERED)
 def test_design_has_exactly_its_known_weaknesses(name):
     plan = answered(name)

@@ -43,6 +43,8 @@ from tests.support.builders import (
 )
 from tests.support.generated import count_cases
 
+pytestmark = pytest.mark.slow
+
 
 def random_plan(chance):
     """Return a randomly cabled plan with 2 to 4 nodes, 1 to 3 LAN switches and one array."""

@@ -31,6 +31,7 @@ FAR_APART = replace(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("plan", "lost", "best", "worst", "field"),
     [

@@ -21,6 +21,7 @@ def fair(plan):
     return replace(plan, nodes=tuple(nodes))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("failures", [1, 2])
 def test_scenarios_cover_every_combination_of_failed_nodes(failures):
     for seed in range(40):

@@ -49,6 +49,7 @@ def check(seeds):
     assert missed <= feasible / 100
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("failures", [1, 2])
 def test_node_failure_tolerance_matches_solver_that_tries_every_set_of_failed_nodes(failures):
     """The analysis skips failures of identical or smaller nodes, yet gets the same result."""

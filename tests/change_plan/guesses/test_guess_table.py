@@ -28,6 +28,8 @@ from tests.support.edits import edited
 from tests.support.generated import count_cases
 from tests.support.usual_changes import available_changes
 
+pytestmark = pytest.mark.slow
+
 EXCEPTIONS = {
     "A running Hyper-V host has these processor features.": (
         "nodes/*/processor/x64", "nodes/*/processor/hardware_virtualization",

@@ -8,6 +8,8 @@ from planner.engine.core.paths import values_at
 from planner.engine.recommendation import recommend
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 SERVERS = ["Intel, 2 x 16 cores, 384 GB"] * 3
 
 

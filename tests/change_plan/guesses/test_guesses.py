@@ -19,6 +19,8 @@ from tests.support.offers import offer_for
 from tests.support.running import running_cluster
 from tests.support.usual_changes import available_changes
 
+pytestmark = pytest.mark.slow
+
 GIGABIT = {"Onboard": "2 x 1", "Riser": "2 x 1"}
 
 

@@ -10,6 +10,8 @@ from planner.engine.recommendation import recommend
 from tests.change_plan.guesses.test_guess_table import advice
 from tests.change_plan.guesses.test_guesses import cluster, guesses
 
+pytestmark = pytest.mark.slow
+
 ON_CLUSTER = ("quorum", "witness", "on_cluster")
 INTERNET = ("quorum", "witness", "internet_at_each_site")
 

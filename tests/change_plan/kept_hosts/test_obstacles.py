@@ -190,6 +190,7 @@ def test_refused_plan_gives_its_reason_and_erases_nothing(case):
     assert notice[1].value == reason
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("case", REFUSALS)
 def test_remedy_gives_tasks(case):
     _, _, remedied = REFUSALS[case]

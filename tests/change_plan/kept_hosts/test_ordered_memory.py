@@ -42,6 +42,7 @@ def test_refusal_does_not_rely_on_too_small_an_order():
     assert "already on the order list" not in build_obstacle(plan)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("host_count", "vms", "ordered_gib", "is_spare"),
     [

@@ -7,6 +7,8 @@ from planner.engine.change_plan.kept_hosts.work import EmptyHost, ReuseHost
 from tests.support.kept_hosts import standalone_hosts, three_esxi_hosts
 from tests.support.requests import plan_text, proposal_text
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     "plan",

@@ -18,6 +18,8 @@ from tests.change_plan.migrations import wave_with, waves, with_work
 from tests.support.kept_hosts import ESXI_HOSTS, one_kept_host, three_esxi_hosts
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 LARGE_FIRST = "Archive: 1 x 2/8/700; Mail: 1 x 2/8/600; Web: 45 x 2/4/60"
 SATURDAYS = MaintenanceWindow(days=("saturday",), starts="18:00", hours=8, first_day="2040-03-03")
 

@@ -19,6 +19,8 @@ from planner.engine.schema import MaintenanceWindow, TaskEdit
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 MARCH = ProjectDates(date(2027, 3, 1))
 
 

@@ -14,6 +14,8 @@ from tests.change_plan.new_cluster.test_new_cluster import MODEL, in_both, in_to
 from tests.change_plan.replacements import ANSWERS, handover, replacement
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 
 def statements(plan):
     return {check.key: check.statement for check in change_plan(plan).confirmations}

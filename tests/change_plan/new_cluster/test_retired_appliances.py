@@ -83,6 +83,7 @@ def test_vcenter_in_a_plan_file_is_in_no_wave(route):
     assert retired(plan) == ["VCSA"]
 
 
+@pytest.mark.sampled(1)
 @each_route
 @pytest.mark.parametrize(
     ("name", "guest_os", "is_retired", "is_asked"),
@@ -157,6 +158,7 @@ def test_stored_retirement_without_evidence_is_questioned_until_somebody_decides
     assert not is_questioned(migrated)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(count_cases(60, 6)))
 @pytest.mark.parametrize("route", [replacement, to_new_servers, kept])
 def test_every_vm_is_in_one_wave_or_is_retired_with_evidence(route, seed):

@@ -158,6 +158,7 @@ def test_unknown_memory_is_asked_for():
     assert "memory of ERP" in question
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("remedy", "answers"),
     [
@@ -177,6 +178,7 @@ def test_remedy_for_a_small_new_server_works():
     assert change_plan(one_host(server="2 x Xeon Silver 4510, 192 GB")).tasks
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("key", "reason"),
     [

@@ -164,6 +164,7 @@ def test_named_waves_keep_their_order_and_a_new_vm_precedes_the_backup_server():
     assert list(contents(plan)) == ["Web", "Accounts", "wave-2", "Backup"]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", range(12))
 def test_generated_migration_moves_each_vm_once_within_its_limits(seed):
     chance = random.Random(seed)  # noqa: S311 -- plans to try, not a secret

@@ -29,6 +29,7 @@ def copy_hours(plan):
     return sum(unattended_minutes(task.work, task.after) for task in change_plan(plan).tasks) / 60
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("answers", "hours"),
     [

@@ -298,6 +298,7 @@ def any_schedule(chance, plan):
     return plan, change, closed_days
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["change", "hyper_v", "backup", "wac", "instant_recovery"])
 def test_any_schedule_keeps_its_order_purchases_and_closed_days(kind):
     scenario = "hyper_v_migration" if kind == "hyper_v" else "vmware_migration"

@@ -12,6 +12,8 @@ from planner.engine.designer.changes.planned_changes import (
     upgrade_windows,
 )
 
+pytestmark = pytest.mark.slow
+
 
 def rename_node(today):
     return change_part(start_change(today), "nodes/HV01", name="North", former_name="HV01")

@@ -11,6 +11,8 @@ from planner.engine.designer.changes.planned_changes import add_node, replace_ar
 from planner.engine.designer.stages.vms import vm_row
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 CORRECTIONS = {
     "vms": (vm_row(name="App", count=50, vcpus=2, memory_gib=8, disk_gib=100),),
     "usable_gib": 60_000,

@@ -17,6 +17,8 @@ from planner.engine.schema import Node, StorageArray
 from tests.support.clusters import any_cluster, for_any_cluster
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 
 @for_any_cluster(60)
 def test_devices_that_are_kept_after_all_leave_nothing_to_change(seed):

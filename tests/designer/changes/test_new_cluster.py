@@ -14,6 +14,8 @@ from planner.engine.rules import check
 from tests.designer.changes.test_planned_changes import answer, assert_fits_beside_today, in_grid
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 
 def old_cluster(**answers):
     return running_cluster(windows_server="2016", **answers)

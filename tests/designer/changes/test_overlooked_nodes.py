@@ -14,6 +14,8 @@ from planner.engine.designer.changes.corrected_changes import with_corrected_har
 from planner.engine.offers.purchases import purchases
 from tests.recommendation.designs import client_cluster
 
+pytestmark = pytest.mark.slow
+
 ANOTHER_NODE = ChangeRequest(add_nodes=1)
 REPLACEMENT = ChangeRequest(frozenset({"servers", "array"}))
 

@@ -8,6 +8,8 @@ from planner.engine.documents.chapters.design.network_decisions import network_d
 from planner.engine.rules import check
 from tests.support.kept_hosts import HOST, one_kept_host
 
+pytestmark = pytest.mark.slow
+
 
 def with_host_cards(cards, **answers):
     return one_kept_host(hosts=[HOST | {"cards": cards}], **answers)

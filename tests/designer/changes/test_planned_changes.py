@@ -113,6 +113,7 @@ def test_each_change_suits_a_generated_cluster(seed):
         check_change(today, change)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["iscsi-2node-2025", "s2d-4node-2022", "article-fc"])
 @pytest.mark.parametrize("is_reported", [False, True])
 def test_each_change_suits_handmade_and_reported_clusters(name, is_reported):

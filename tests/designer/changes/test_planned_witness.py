@@ -7,6 +7,8 @@ from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.recommendation import recommend
 from tests.documents.change_steps.changes import sound
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("witness", ["file_share", "cloud", "none"])
 def test_recommended_disk_leaves_with_its_witness(witness):

@@ -21,6 +21,8 @@ from tests.support.cluster_reports import parsed, report_of
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 SERVER = "Fabrikam R2, Intel, 2 x 16 cores, 384 GB"
 TEXTS = ("1", "2", "3", "6", "640", "Contoso X1", "corp.example", "10.77.0.0/24", "on", "")
 FIELDS_PER_CLUSTER = 8

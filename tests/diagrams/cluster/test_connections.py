@@ -2,6 +2,8 @@
 
 from dataclasses import replace
 
+import pytest
+
 from planner.engine.diagrams.cluster import DrawingOptions
 from planner.engine.diagrams.cluster.reading import read_cluster
 from tests.diagrams.cluster.plans import ends, frame, having, parts, plans, svg_of
@@ -37,6 +39,7 @@ def test_storage_pool_is_joined_to_the_nodes():
     assert any(touches(line, chassis) for chassis in having(svg, "d-chassis"))
 
 
+@pytest.mark.slow
 def test_everything_that_two_sites_share_is_joined_to_both():
     svg = svg_of(plans()["linked sites"])
     sites, lines = having(svg, "d-site"), having(svg, "d-shared-link")

@@ -42,6 +42,7 @@ def test_drawing_of_a_design_matches_its_answers(design, expected, labels):
     assert labels <= {" ".join(each.split()) for each in texts(svg)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("answers", "narrow", "expected"),
     [

@@ -65,6 +65,7 @@ def faults(drawing):
     return found + [("overlap", a, b) for (a, one), (b, other) in pairs if meet(one, other)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [*SIZED, *ODD, *INCOMPLETE, *REAL])
 def test_no_label_is_cut_off_or_covered(name):
     for options in ({}, {"narrow": True, "marks": True}, {"anonymous": True}, {"compact": True}):

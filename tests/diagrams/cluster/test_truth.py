@@ -101,6 +101,7 @@ def memory_of_tiles(plan, node, shape):
         yield share * node_memory(plan, node).usable_gib
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", [*NAMES, "16 nodes", "64 nodes", "unlike nodes"])
 def test_drawing_shows_the_ports_cables_and_vms_of_the_plan(name):
     plan = plans()[name]

@@ -127,6 +127,7 @@ def test_special_characters_do_not_change_data_file_token_structure(text):
     assert_same("article-3nic-iscsi", "2012r2", text)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("name", "version"), [*zip(NAMES, VERSIONS * 2, strict=False)])
 def test_injection_attempts_do_not_change_data_file_token_structure(name, version):
     for text in HOSTILE:

@@ -60,6 +60,7 @@ def test_printed_cmdlets_exist_in_the_planned_windows_version(name):
     assert missing_cmdlets(plan_named(name)) == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", [VERSIONS[0], VERSIONS[1], VERSIONS[-1]])
 def test_printed_cmdlets_exist_even_if_the_design_does_not_suit_its_version(version):
     assert {each for plan in all_plans(version) for each in missing_cmdlets(plan)} == set()

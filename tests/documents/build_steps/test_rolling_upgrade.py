@@ -81,6 +81,7 @@ def test_follow_up_work_is_listed_only_for_an_upgrade_from_2016(note):
     assert note not in by_key(upgraded(POOLED, "2019", "2022"))["finish-upgrade"].how
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "on_nodes"),
     [

@@ -25,6 +25,8 @@ from tests.support.kept_hosts import (
 from tests.support.offers import offer_for
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 DYNAMIC_MODE = "-CompatibilityForMigrationMode CommonClusterFeatureSet"
 
 

@@ -170,6 +170,7 @@ def test_lab_has_no_power_tests_or_signatures():
     assert {type(each) for each in handover(lab, check(lab), INFO)} == {StepBlock}
 
 
+@pytest.mark.slow
 def test_word_has_every_command_and_warning_in_a_box():
     document = document_of(default_plan())
     page = html.fromstring(document_html(document))

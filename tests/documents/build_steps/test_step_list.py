@@ -2,6 +2,8 @@
 
 from dataclasses import replace
 
+import pytest
+
 from planner.engine import plan_json
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.step_list import step_data, step_list
@@ -22,6 +24,7 @@ def test_step_list_matches_build_plan_steps_in_order():
     assert f"Plan = '{plan_json.fingerprint(plan_json.document(plan))}'" in step_list(plan)
 
 
+@pytest.mark.slow
 def test_steps_whose_scripts_run_on_another_computer_are_marked_as_manual():
     by_hand = {
         step["Script"].partition("-")[2]

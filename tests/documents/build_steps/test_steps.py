@@ -33,6 +33,7 @@ def titles(plan, **given):
     return [step.title for phase in steps(plan, **given) for step in phase.steps]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", VERSIONS)
 def test_build_steps_have_title_instructions_and_expected_result_and_are_not_duplicated(version):
     for plan in all_plans(version):
@@ -46,6 +47,7 @@ def test_build_steps_have_title_instructions_and_expected_result_and_are_not_dup
             assert len({(s.title, s.nodes) for s in phase.steps}) == len(phase.steps)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", [*NAMES, *DESIGNS])
 def test_script_file_names_start_with_their_step_number(name):
     plan = read(name) if name in NAMES else DESIGNS[name]()

@@ -18,6 +18,8 @@ from tests.change_plan.new_cluster.test_move_defaults import new_servers
 from tests.documents.replacements import REPLACEMENTS, replacement
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
 
+pytestmark = pytest.mark.slow
+
 HYPER_V_ROUTES = {
     "kept host": one_kept_host,
     "new servers": new_servers,

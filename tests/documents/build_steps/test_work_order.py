@@ -20,6 +20,7 @@ def two_sites(*, automatic=None):
     return replace(plan, storage=replace(plan.storage, arrays=arrays))
 
 
+@pytest.mark.slow
 def test_scripts_that_depend_on_manual_work_wait_for_it():
     waiting = {
         step["Script"].partition("-")[2].removesuffix(".ps1")

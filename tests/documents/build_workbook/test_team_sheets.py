@@ -78,6 +78,7 @@ def test_sheets_of_a_change_have_the_values_of_the_order_list():
     assert sum("25\u202fGbit/s" in text for text in column(network.body, "Speed")) == 4
 
 
+@pytest.mark.slow
 def test_each_sheet_of_the_default_plan_fits_on_us_letter():
     """A sheet that still warns of placeholders may be longer, since it is to be printed again."""
     plan = quick_start({"domain": "ad.fabrikam.com"})

@@ -15,6 +15,8 @@ from planner.engine.plan_json import loads
 from planner.engine.schema.fields import printable_text
 from tests.support.builders import EXAMPLES, a_vm, a_vm_disk
 
+pytestmark = pytest.mark.slow
+
 DAY = "2026-12-22"
 LISTS = ["Subnets", "iSCSI sessions", "Firewall", "VM names"]
 FILLED = ["Nodes", "Racks", "Cables", "IP addresses", "Adapters", "Volumes", "Certification"]

@@ -1,10 +1,14 @@
 """Tests for the steps that recable or add an array while the nodes run VMs."""
 
+import pytest
+
 from planner.engine.change_plan import change_plan
 from planner.engine.designer.changes.planned_changes import replace_array
 from planner.engine.documents.change_steps import task_steps
 from tests.documents.change_steps.changes import change, sound
 from tests.documents.change_steps.reading import actions, first_task, steps_of, text_of
+
+pytestmark = pytest.mark.slow
 
 
 def test_no_node_connects_to_a_port_on_a_subnet_that_it_has_not_joined():

@@ -20,6 +20,8 @@ from planner.engine.documents.change_steps.blanks import LABELS
 from tests.documents.change_steps.changes import sound
 from tests.documents.change_steps.reading import steps_of, text_of
 
+pytestmark = pytest.mark.slow
+
 UNANSWERED = dict.fromkeys(("cluster_name", "node_names", "lan", "domain", "storage_cabling"))
 NAMED_AT_INSTALLATION = ("nodes/*/nics/*/name", "teams/*/name")
 # These values also occur in commands that do not set them.

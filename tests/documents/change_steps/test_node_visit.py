@@ -30,6 +30,7 @@ def test_cluster_service_stops_again_if_the_settings_must_go_before_the_card():
     assert [action for action in order if action in expected] == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("write", [task_steps, way_back_steps])
 def test_network_work_keeps_the_new_domain_controller_as_a_dns_server(write):
     plan = second_subnet(domain_controllers="inside")

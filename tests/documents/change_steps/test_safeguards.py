@@ -4,6 +4,8 @@ import re
 from dataclasses import replace
 from functools import cache
 
+import pytest
+
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part, map_parts, with_value
 from planner.engine.core.running.baseline import start_change
@@ -40,6 +42,7 @@ def test_real_vms_run_on_the_new_servers_before_the_first_eviction():
     assert text.count("Live migrate every VM") == 1
 
 
+@pytest.mark.slow
 def test_recommended_domain_controller_stops_no_vm_and_ends_up_in_the_dns_lists():
     plan = recommend(running_cluster(domain_controllers="inside")).plan
 

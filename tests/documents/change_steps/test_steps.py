@@ -50,6 +50,7 @@ def test_every_kind_of_task_has_a_procedure():
     assert set(PROCEDURES) == set(get_args(Kind)) - {"empty_host"}  # Only migrations have it.
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", CHANGES)
 def test_every_task_has_checked_steps_with_unique_keys(name):
     plan = change(name)
@@ -64,6 +65,7 @@ def test_every_task_has_checked_steps_with_unique_keys(name):
     assert steps(plan) == ()
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", CHANGES)
 def test_no_command_has_an_assumed_address_or_switch_name(name):
     plan = change(name)
@@ -76,6 +78,7 @@ def test_no_command_has_an_assumed_address_or_switch_name(name):
     assert words & guesses == set()
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", CHANGES)
 def test_printed_cmdlets_and_parameters_are_in_microsofts_reference(name):
     plan = change(name)
@@ -171,6 +174,7 @@ def test_pool_drives_are_in_maintenance_mode_during_a_visit_on_2019():
     )
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", sorted(set(CHANGES) - {"more_space", "new_array"}))
 def test_nothing_is_formatted_without_a_new_volume(name):
     assert not re.search(

@@ -9,6 +9,8 @@ from planner.engine.documents.content.steps import Commands, StepBlock
 from planner.engine.documents.pdf.long_words import PAGE_PT
 from tests.documents.corpus import document_named, for_every_plan
 
+pytestmark = pytest.mark.everyday
+
 # From print-steps.css: the indent with the padding, a label, and a character at 8.5 pt.
 INDENT_PT, LABEL_PT, CHARACTER_PT = 39.7, 90.8, 5.1
 

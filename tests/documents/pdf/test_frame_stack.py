@@ -2,7 +2,11 @@
 
 import resource
 
+import pytest
+
 from planner.engine.documents.pdf.frame_stack import call_with_reserved_stack
+
+pytestmark = pytest.mark.everyday
 
 
 def descend(depth):

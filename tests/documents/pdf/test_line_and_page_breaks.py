@@ -10,6 +10,8 @@ from planner.engine.documents.content.groups import join_groups
 from planner.engine.documents.pdf.long_words import NO_BREAK, with_breaks
 from tests.documents.corpus import document_named
 
+pytestmark = pytest.mark.everyday
+
 HEADINGS = (Heading("Action", 89, "text"), Heading("Done", 11, "text"))
 
 
@@ -21,6 +23,7 @@ def printed(block):
     return with_breaks(document_with(block)).sections[0].body[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "phrase",
     [

@@ -26,10 +26,13 @@ from planner.services.releases import release_plan
 from tests.documents.test_content import a_document
 from tests.support.builders import a_plan
 
+pytestmark = pytest.mark.everyday
+
 # the last private-use code point, so the result is the same on every computer
 IN_NO_FONT = "\U0010fffd"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("title", "missing", "claimed"),
     [("Ωμέγα и Омега", set(), "1"), (f"Omega {IN_NO_FONT}", {IN_NO_FONT}, None)],

@@ -25,6 +25,8 @@ from tests.documents.pdf.hostile import MARKUP, filled
 from tests.documents.pdf.marked import painted
 from tests.support.strategies import repaired
 
+pytestmark = pytest.mark.everyday
+
 WRITES = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC | os.O_APPEND
 PYTHON = [
     *(sys.prefix, sys.base_prefix, os.path.realpath(sys.base_prefix)),
@@ -179,6 +181,7 @@ def test_pdf_rendering_writes_only_temporary_files(watched, folder):
 # The document
 
 
+@pytest.mark.slow
 def test_malicious_text_appears_verbatim_in_pdf(watched):
     with pikepdf.open(io.BytesIO(watched[0])) as document:
         pieces = painted(document).pieces

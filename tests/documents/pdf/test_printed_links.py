@@ -2,6 +2,8 @@
 
 from dataclasses import replace
 
+import pytest
+
 from planner.engine.as_built import compare_with_cluster
 from planner.engine.diagrams.ethernet import ethernet_diagram
 from planner.engine.documents.build_steps.nodes.preparation import rack_and_cables
@@ -17,6 +19,8 @@ from tests.designs import DESIGNS
 from tests.support.builders import example
 from tests.support.cluster_reports import report_bytes
 from tests.support.switches import with_switch_values, without_links
+
+pytestmark = pytest.mark.everyday
 
 PLAN = example("iscsi-2node-2025")
 LINKED = (

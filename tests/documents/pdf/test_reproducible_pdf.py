@@ -16,6 +16,8 @@ from planner.engine.documents.printing import build_plan_document
 from planner.engine.sandbox import ROOT
 from tests.documents.conftest import INFO, ISSUED, example
 
+pytestmark = pytest.mark.everyday
+
 DRAWN = """
 import hashlib, sys
 from planner.engine import plan_json

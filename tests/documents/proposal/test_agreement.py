@@ -20,6 +20,8 @@ from tests.documents.proposal.test_promises import INFO
 from tests.documents.proposal.test_running_cluster import first_table, improved, prepared
 from tests.support.offers import offer_for
 
+pytestmark = pytest.mark.slow
+
 
 def test_data_that_no_task_copies_is_a_responsibility_of_the_client():
     old = replacement().baseline

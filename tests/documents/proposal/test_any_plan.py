@@ -9,6 +9,8 @@ from tests.documents.proposal.reading import Html
 from tests.support.any_plan import BENT, INVENTED, SOUND, for_any
 from tests.support.offers import offer_for
 
+pytestmark = pytest.mark.slow
+
 INFO = DocumentInfo(made_on="2026-12-22")
 
 

@@ -23,6 +23,8 @@ from tests.recommendation.test_guesses import printed, running
 from tests.support.guessed_jobs import INFO, proposal_of
 from tests.support.kept_hosts import one_kept_host
 
+pytestmark = pytest.mark.slow
+
 
 def repair():
     today = running("2 x 10 cores, 192 GB", "21 x 3/11/300", witness="none")

@@ -83,6 +83,7 @@ def costing(cents, *lines):
     return replace(offer, prices=(*free, package, *lines))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("concern", "figures"),
     [
@@ -179,6 +180,7 @@ def racked():
     return with_value(plan, "nodes/*/power_watts", 400)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("units", "watts", "count"), [(12, 3000, 0), (8, 2300, 0), (7, 2300, 1), (7, 2299, 2)]
 )

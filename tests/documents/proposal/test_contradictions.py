@@ -21,6 +21,8 @@ from tests.documents.proposal.test_running_cluster import improved, prepared, to
 from tests.support.projects import a_running_project, with_node
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 MORE_MEMORY = with_node("HD-HV2", memory_gib=384)
 
 

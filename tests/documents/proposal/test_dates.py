@@ -25,6 +25,8 @@ from tests.support.builders import example
 from tests.support.projects import a_running_project, release
 from tests.web.proposal.test_commitments import edited
 
+pytestmark = pytest.mark.slow
+
 
 def spans(proposal):
     return [(str(planned.start), str(planned.end)) for planned in proposal.phases]

@@ -23,6 +23,8 @@ from tests.documents.proposal.test_running_cluster import first_table, improved,
 from tests.support.faults import WITNESS
 from tests.support.offers import offer_for
 
+pytestmark = pytest.mark.slow
+
 
 @cache
 def repair():

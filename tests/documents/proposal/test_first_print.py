@@ -237,6 +237,7 @@ def test_order_form_has_the_quantities_of_optional_items():
     assert form.count("2 \N{MULTIPLICATION SIGN} 1,234.56") == 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("paper", ["a4", "letter"])
 def test_full_order_form_fits_on_one_page(paper):
     plans = {key: designed(nodes=nodes) for key, nodes in zip("ABC", (2, 3, 4), strict=True)}

@@ -13,6 +13,8 @@ from tests.change_plan.schedule.test_dates import SATURDAYS, memory_upgrade, mig
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts
 from tests.support.offers import offer_for
 
+pytestmark = pytest.mark.slow
+
 
 def new_cluster():
     return quick_start({})

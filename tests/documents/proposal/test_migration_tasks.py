@@ -189,6 +189,7 @@ def test_every_task_is_within_a_phase_whatever_the_phases_are():
             assert any(phase.starts_on <= first <= last <= phase.ends_on for phase in dated), phases
 
 
+@pytest.mark.slow
 def test_command_writes_the_waves_to_a_word_file(tmp_path):
     plan = replace(moving(), work=SATURDAYS)
     offer_file, plan_file, output = (tmp_path / name for name in ("o.json", "p.json", "p.docx"))

@@ -6,6 +6,8 @@ from tests.agreement.extras import design
 from tests.support.purchases import answered
 from tests.support.requests import plan_text, proposal_text, request_for, with_origins
 
+pytestmark = pytest.mark.slow
+
 
 def test_live_waves_beside_a_physical_server_keep_their_own_hours_and_rollback():
     text = proposal_text(with_origins(design("hyper_v_migration"), Files="physical"))

@@ -17,6 +17,8 @@ from planner.services.offers.page_content import ProposalContent
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.proposal.test_running_cluster import improved, prepared
 
+pytestmark = pytest.mark.slow
+
 SUNDAYS = MaintenanceWindow(days=("sunday",), starts="06:00", hours=4)
 
 

@@ -19,6 +19,8 @@ from tests.support.builders import EXAMPLES, example
 from tests.support.offers import offer_for
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 INFO = DocumentInfo(made_on="2026-12-22")
 
 
@@ -75,7 +77,6 @@ def test_price_table_that_fills_its_page_leaves_no_orphan_page(setter):
     )
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("paper", "height", "pages"), [("a4", 842, 7), ("letter", 792, 7)])
 def test_proposal_with_two_options_stays_short(setter, paper, height, pages):
     plans = {"A": quick_start({}), "B": quick_start({"nodes": 3, "storage": "S2D"})}

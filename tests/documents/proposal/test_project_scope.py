@@ -19,6 +19,8 @@ from tests.documents.proposal.test_commercial_terms import prepared
 from tests.documents.proposal.test_promises import sections, sixty_vms, text_of
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 PLAN = example("iscsi-2node-2025")
 WORK = Price(group="services", name="VM migration", unit_price_cents=100, quantity={"A": 1})
 STORED = {name: getattr(TEXTS, name) for name in ("goals", "phases", "duties", "assumptions")}

@@ -133,6 +133,7 @@ def test_chart_omits_two_servers_down_if_that_costs_quorum_although_the_vms_fit(
     assert "even with one server down" in stops
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_automatic", [True, False, None])
 def test_chart_shows_a_lost_site_only_if_its_storage_fails_over(is_automatic):
     plan = with_arrays(example("fc-8node-2025"), automatic_failover=is_automatic)

@@ -21,6 +21,8 @@ from tests.support.printed_jobs import changed
 from tests.support.requests import chapters
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 BY_VENDOR = OwnWork(edits=(TaskEdit(name="repair.node_down", done_by="Acme Support"),))
 SHARE = Witness(type="file_share", path=r"\\FS09\Witness")
 EVALUATION = fault("evaluation_edition", "nodes/HV01")

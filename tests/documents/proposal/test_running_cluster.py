@@ -39,6 +39,8 @@ from tests.support.offers import offer_for
 from tests.support.projects import with_node
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 NEW_CLUSTER_PHRASES = (
     r"new (Hyper-V )?(platform|cluster)|build plan|Builds the|agreed VMs|go.live|be erased"
 )

@@ -31,6 +31,8 @@ from tests.documents.conftest import example
 from tests.documents.proposal.reading import Html
 from tests.support.offers import offer_for
 
+pytestmark = pytest.mark.slow
+
 INFO = DocumentInfo(made_on="2026-12-23")
 ANSWERS = {
     "client": "Contoso",

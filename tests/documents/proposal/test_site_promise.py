@@ -41,6 +41,7 @@ def proposal_for(plan):
     return prepare(offer_for({"A": plan}), {"A": plan}, INFO).proposal
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("method", ["array", "storage_replica"])
 @pytest.mark.parametrize(
     ("replica", "missing"),
@@ -65,6 +66,7 @@ def test_incomplete_replica_leaves_every_promise_that_relies_on_it_open(replica,
     assert proposal.best.one_down.is_survived
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("method", "needs_mediator"), [("array", True), ("storage_replica", False)]
 )

@@ -12,6 +12,8 @@ from tests.documents.pdf.tagged import Tagged
 from tests.support.builders import example
 from tests.support.offers import offer_for
 
+pytestmark = pytest.mark.slow
+
 # A proposal has no table of contents and no attached plan.
 OF_BUILD_PLANS = ("attaches_the_plan_alone", "lists_in_its_contents_what_it_bookmarks")
 

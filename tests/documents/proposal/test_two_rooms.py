@@ -11,6 +11,8 @@ from tests.documents.conftest import example
 from tests.documents.proposal.test_promises import sections, text_of
 from tests.documents.proposal.test_running_cluster import first_table
 
+pytestmark = pytest.mark.slow
+
 ROOMS = example("two-rooms-2025")
 MANUAL = replace_at(ROOMS, ("storage", "arrays", 0, "automatic_failover"), False)
 ONE_LINK, ALL_LINKS = "A link between the rooms fails", "Every link between the rooms fails"

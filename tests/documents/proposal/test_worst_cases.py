@@ -15,6 +15,8 @@ from tests.documents.conftest import example
 from tests.documents.proposal.test_promises import INFO, sections, sixty_vms, text_of
 from tests.support.offers import offer_for
 
+pytestmark = pytest.mark.slow
+
 RESILIENCE, ASSUMPTIONS = "Resilience and capacity", "Assumptions and terms"
 
 

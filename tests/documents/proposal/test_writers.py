@@ -3,6 +3,8 @@
 import re
 from dataclasses import fields, is_dataclass
 
+import pytest
+
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.html import document_html
 from planner.engine.documents.proposal.preparation import document, prepare, price_workbook
@@ -12,6 +14,8 @@ from tests.documents.proposal.reading import Html, no_pictures, plain, sheet, wo
 from tests.support.any_plan import for_any
 from tests.support.builders import example
 from tests.support.offers import offer_for, offers
+
+pytestmark = pytest.mark.slow
 
 PLAN = example("article-fc")
 INFO = DocumentInfo(made_on="2026-12-22")

@@ -54,6 +54,7 @@ def packings(tables, chance):
         yield files
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("case", OTHER_TABLES)
 def test_same_tables_give_the_same_totals_however_they_are_packed(case):
     others, expected = OTHER_TABLES[case]

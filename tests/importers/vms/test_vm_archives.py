@@ -52,6 +52,7 @@ def test_archive_gives_the_same_vms_as_its_files():
     assert "readme.txt file" in inventory.ignored
 
 
+@pytest.mark.slow
 def test_complete_rvtools_export_gives_the_same_vms_as_an_archive():
     export = (SAMPLES / "example1.xlsx").read_bytes()
     files = {f"RVTools_tab{sheet.name}.csv": as_csv(sheet.rows) for sheet in read_tables(export)}

@@ -6,10 +6,14 @@ import subprocess
 import sys
 import zipfile
 
+import pytest
+
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.importers.vms.workbook import ENCRYPTED, OLE
 from planner.engine.sandbox import ROOT
 from tests.support.workbooks import HEAD, MAIN, packed, sheet, workbook
+
+pytestmark = pytest.mark.slow
 
 ROWS = [["VM", "Powerstate", "CPUs", "Memory"], ["WEB01", "poweredOn", 4, 8192]]
 MAX_MIB = 100

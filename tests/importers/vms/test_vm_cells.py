@@ -9,6 +9,8 @@ import pytest
 from tests.importers.vms.test_vm_exports import read
 from tests.support.generated import count_cases
 
+pytestmark = pytest.mark.slow
+
 UNREADABLE = ("#REF!", "#DIV/0!", "ask Ann", "-77")
 TEXT = ("red", "blue")
 MIB = ("8192", "65536")

@@ -43,6 +43,7 @@ def written(vms, layout, totals, *, has_labels):
     return [",".join(map(str, row if has_labels else [*row[:3], row[4]])) for row in rows]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("has_labels", [True, False])
 @pytest.mark.parametrize("totals", ["", "labeled", "bare", "per VM"])
 @pytest.mark.parametrize("layout", LAYOUTS)

@@ -80,6 +80,7 @@ def test_import_stores_the_source_and_the_hosts_of_its_cluster():
     assert plan_json.loads(plan_json.dumps(plan)) == plan
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "export",
     [

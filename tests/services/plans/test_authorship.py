@@ -14,7 +14,7 @@ from planner.services.plans.undo import undo_save
 from planner.services.releases import release_plan
 from tests.support.builders import a_plan, example
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 WHOLE = example("article-fc")
 

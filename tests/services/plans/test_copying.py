@@ -15,7 +15,7 @@ from planner.services.plans.stored_plan import snapshot
 from tests.support.builders import a_node, a_plan, a_vm
 from tests.support.running import running_cluster
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 GROUPS = (RecoveryGroup(name="Critical", vms=("PAYROLL",)), RecoveryGroup(name="All others"))
 ASSUMED = Assumption(field="vms/*/memory_gib", sort="client", settled=("vms/PAYROLL/memory_gib",))

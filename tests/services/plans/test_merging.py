@@ -17,7 +17,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.undo import CannotUndoError, undo_save
 from tests.support.builders import a_network, a_node, a_plan, a_vm
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 BASE = a_plan(
     a_node("HV01"),

@@ -19,7 +19,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from tests.project.test_repository import ROOT
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface, example
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 CERTIFIED = Certification(status="certified", windows_server="2022", checked_on="2026-01-02")
 

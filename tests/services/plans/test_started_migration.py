@@ -22,6 +22,8 @@ from tests.support.projects import reloaded, save
 from tests.support.stored import now
 from tests.support.vm_imports import add_export
 
+pytestmark = pytest.mark.everyday
+
 
 @cache
 def migration():

@@ -14,6 +14,8 @@ from tests.support.kept_hosts import three_esxi_hosts
 from tests.support.projects import save
 from tests.support.stored import now
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture
 def row(team, alice):

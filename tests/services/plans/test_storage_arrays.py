@@ -1,5 +1,6 @@
 """Tests for ``StorageArray``, which reads the arrays from the table of ``Storage``."""
 
+import pytest
 from django.apps import apps
 
 from planner import models
@@ -7,6 +8,8 @@ from planner.engine.schema import Storage, StorageArray
 from planner.services.backup.rows import models_to_back_up
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_plan
+
+pytestmark = pytest.mark.everyday
 
 
 def test_storage_arrays_exclude_storage_spaces_direct(team, alice):

@@ -20,7 +20,7 @@ from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.support.builders import EXAMPLES, a_nic, a_node, a_plan, a_vm, a_vm_disk, example
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 FILES = sorted(EXAMPLES.glob("*.json"))
 
@@ -37,6 +37,7 @@ def user(team):
     return user
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
 def test_example_plan_round_trips_through_database(file, team, user):
     plan = plan_json.loads(file.read_bytes())
@@ -49,6 +50,7 @@ def test_example_plan_round_trips_through_database(file, team, user):
     assert plan_json.dumps(revision_plan(row.revisions.get())) == plan_json.dumps(plan)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
 def test_example_plan_saved_over_another_replaces_all_content(file, team, user):
     target = plan_json.loads(file.read_bytes())

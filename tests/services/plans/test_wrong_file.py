@@ -11,6 +11,8 @@ from planner.services.plans.wrong_file import wrong_file_message
 from tests.support.builders import EXAMPLES
 from tests.support.commands import ROOT
 
+pytestmark = pytest.mark.slow
+
 DATA = ROOT / "tests" / "data"
 HARDWARE = write_table(hardware_list([HardwareModel(Nic(name="-", model="Example 25G"))]), "csv")
 WORKBOOK = write_table(hardware_list([HardwareModel(Nic(name="-", model="Example 25G"))]), "xlsx")

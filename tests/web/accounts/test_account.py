@@ -23,6 +23,8 @@ from planner.services.teams.audit import Activity, activities
 from planner.urls import account_urls
 from planner.web.accounts import session_limits
 
+pytestmark = pytest.mark.everyday
+
 PASSWORD = "a sturdy fence 42"
 NEW = "quite another hedge 9"
 
@@ -231,6 +233,7 @@ def test_totp_code_is_rejected_after_django_secret_key_is_replaced_without_fallb
 # Sessions
 
 
+@pytest.mark.slow
 def test_sessions_are_listed_and_can_be_ended_singly_or_together(alice):
     here, there, anywhere = Client(), Client(headers={"User-Agent": "Firefox/1 Windows"}), Client()
     for browser in (here, there, anywhere):

@@ -14,6 +14,8 @@ from planner.models import ApiToken, Event, User
 from planner.services.accounts.api_tokens import create_token
 from tests.conftest import PASSWORD
 
+pytestmark = pytest.mark.everyday
+
 NEW = "another tall hedge 43"
 
 
@@ -99,6 +101,7 @@ def test_password_change_revokes_all_api_tokens(team, alice, client, way, emails
         assert "all your API tokens have been revoked" in sent[-1].body
 
 
+@pytest.mark.slow
 def test_password_hash_upgrade_keeps_api_tokens_valid(alice, client, settings):
     """Django rehashes the password at sign-in after ``PASSWORD_HASHERS`` changes."""
     _, token = create_token(user=alice, name="Nightly check", scope="read", days=30)

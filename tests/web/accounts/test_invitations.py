@@ -10,6 +10,8 @@ from planner.services.accounts import users
 from planner.services.accounts.users import invitation_mark
 from planner.services.teams import teams
 
+pytestmark = pytest.mark.everyday
+
 PASSWORD = "a sturdy fence 42"
 CAROL = "carol@example.org"
 

@@ -18,6 +18,8 @@ from planner.models import Membership, User
 from planner.services.accounts import users
 from planner.web.accounts import setup_link
 
+pytestmark = pytest.mark.everyday
+
 PASSWORD = "a sturdy fence 42"
 
 

@@ -39,6 +39,7 @@ def test_parameter_decides_whether_other_options_change(write, method, query, is
     assert (other.title, len(other.vms)) == (("Lean", 1) if is_shared else ("Harbour", 0))
 
 
+@pytest.mark.everyday
 def test_client_always_changes_in_all_options(write):
     change = {"title": "Lean", "client": {"name": "Fabrikam"}}
 

@@ -24,6 +24,7 @@ def test_patched_days_replace_the_suggested_ones(ask, team, alice):
     assert summary["price_cents"] == (0.5 + 9 + 0.5) * 1000 + 7
 
 
+@pytest.mark.everyday
 def test_lone_today_is_listed_with_the_price_of_its_assessment(ask, team, alice):
     (today,) = a_running_project(team, alice)
     url = f"plans/{today.code}/offer/"

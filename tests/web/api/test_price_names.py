@@ -9,6 +9,8 @@ from planner.engine.schema import Storage, StorageArray
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan
 
+pytestmark = pytest.mark.everyday
+
 ARRAY = StorageArray(name="SAN1", type="iscsi", usable_gib=10240)
 NAME = "Storage array, 11 TB usable"
 FORMER_NAME = "Storage system, 10 TiB usable"

@@ -69,6 +69,7 @@ def test_late_waves_keep_their_whole_rollback_period(team, alice):
     assert date(2027, 2, 25) <= tasks_of(row).rollback_until <= date(2027, 2, 27)
 
 
+@pytest.mark.everyday
 def test_last_wave_to_finish_starts_the_rollback_period(row):
     finish(row, [PILOT + 1, PILOT + 2], "2027-04-17")
     finish(row, [PILOT], "2027-05-04")
@@ -139,6 +140,7 @@ def test_late_mark_between_windows_leaves_the_next_window_to_the_open_tasks(is_w
     assert tasks[following.number - 1].window == marked.window + timedelta(7)
 
 
+@pytest.mark.everyday
 def test_forgotten_mark_delays_nothing(row):
     finish(row, [PILOT], OFFERED[0])
     finish(row, [1], OFFERED[1])

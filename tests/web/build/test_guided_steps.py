@@ -106,6 +106,7 @@ def test_done_saves_at_once_and_opens_the_next_open_step(web, alice, row):
     assert set(row.step_records.values_list("step", flat=True)) == {"1.1", "1.2"}
 
 
+@pytest.mark.everyday
 def test_two_engineers_who_tick_from_open_pages_lose_nothing(web, bob, row):
     number = next(task.number for task in all_tasks(row.document) if len(task.nodes) == 2)
     mine, theirs = (open_page(user, STEPS, row, at=number) for user in (web, browser_of(bob)))
@@ -117,6 +118,7 @@ def test_two_engineers_who_tick_from_open_pages_lose_nothing(web, bob, row):
     assert [(node, by == bob.pk) for node, by in ticks] == [("HV01", False), ("HV02", True)]
 
 
+@pytest.mark.everyday
 def test_tick_that_is_refused_says_so_and_stays_on_its_step(web, alice, row):
     number = next(task.number for task in all_tasks(row.document) if "iscsi" in task.key)
     stale = open_page(web, STEPS, row, at=number)

@@ -47,6 +47,7 @@ def finish(row, by):
     upload_report(row, by)
 
 
+@pytest.mark.everyday
 def test_open_work_is_listed_and_confirmed_once(web, team, alice):
     row = job_at("ordered", team, alice)
     complete_steps(row, alice, slice(-2))
@@ -179,6 +180,7 @@ def test_closed_project_asks_for_nothing(web, team, alice):
     assert marks(web, row)["order"] == "passed"
 
 
+@pytest.mark.everyday
 def test_viewers_and_guests_cannot_mark_a_cluster(team, alice, bob):
     row = job_at("built", team, alice)
     team.memberships.filter(user=bob).update(role=Membership.Role.VIEWER)

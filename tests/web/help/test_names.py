@@ -152,6 +152,7 @@ def renamed(markdown, known, meant=MEANT):
             )
 
 
+@pytest.mark.slow
 def test_every_bold_phrase_in_guide_matches_ui_label():
     known = names() | {label: [route] for label, route in COMPOSED.items()}
 

@@ -11,6 +11,8 @@ from planner.engine.rules.facts import Source, fact
 from planner.web.help.rule_catalog import RuleFilterForm, subjects
 from tests.support.pages import markup
 
+pytestmark = pytest.mark.everyday
+
 
 def a_rule(rule_id, level, title="A title", facts=("X-01",)):
     source = Source("A document", "https://example.org/", "2026-01-01")

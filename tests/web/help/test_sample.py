@@ -5,7 +5,7 @@ from django.urls import reverse
 
 from planner.web.help import sample
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 
 def test_visitor_gets_the_example_build_plan_without_queries_or_cookies(

@@ -15,7 +15,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.support.builders import EXAMPLES, a_plan, a_switch, a_vm, example
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 LAB = EXAMPLES / "article-2nic-lab.json"
 
 

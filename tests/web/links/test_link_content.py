@@ -16,6 +16,8 @@ from planner.web.links.forms import IS_PLAN_VERSION, IS_PROPOSAL_VERSION
 from tests.support.released_proposals import release_offer
 from tests.web.design.pages import visit
 
+pytestmark = pytest.mark.everyday
+
 SERVER_PRICE = "12,345.50"
 
 

@@ -12,6 +12,8 @@ from planner.services.plans.saving import create_plan
 from planner.web.parts.plan_access import SIGNED_OUT, OpenedPlan, plan_page
 from tests.support.builders import a_plan
 
+pytestmark = pytest.mark.everyday
+
 
 def test_plan_page_decorator_blocks_download_of_other_teams_file(rf, team, mallory):
     request = rf.get("/")

@@ -12,6 +12,8 @@ from planner.services.teams.audit import activities
 from planner.services.teams.teams import user_by_address
 from tests.support.builders import a_node, a_plan
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture
 def row(team, alice):

@@ -24,6 +24,8 @@ from tests.support.builders import a_plan
 from tests.support.pages import markup
 from tests.support.projects import a_bare_project, accept, release
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture
 def row(team, alice):

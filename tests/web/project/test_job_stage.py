@@ -52,6 +52,7 @@ def with_setting_to_fix():
     )
 
 
+@pytest.mark.everyday
 def test_fix_for_a_cluster_in_operation_is_a_change_and_the_risk_stays(web, team, alice):
     built = job_at("operation", team, alice)
 
@@ -228,6 +229,7 @@ def test_guests_pages_and_fixes_are_the_same_at_every_stage_of_the_sale(team, al
     assert all(texts == seen[0] for texts in seen)
 
 
+@pytest.mark.everyday
 def test_guest_sees_a_cluster_in_operation_and_gets_no_fix(web, team, alice):
     built = job_at("operation", team, alice, with_setting_to_fix())
     guest = editing_guest(built)

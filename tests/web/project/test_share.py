@@ -15,6 +15,8 @@ from planner.services.teams import teams
 from tests.support.builders import a_plan
 from tests.support.pages import texts
 
+pytestmark = pytest.mark.everyday
+
 PASSWORD = "a sturdy fence 42"
 
 
@@ -165,6 +167,7 @@ def test_invitation_to_plan_in_recycle_bin_returns_404(client, team, alice, row)
     assert client.get(f"/join/{token}/").status_code == 404
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("more", [0, 3])
 def test_access_page_query_count_is_constant(
     sign_in, team, alice, row, guest, django_assert_num_queries, more

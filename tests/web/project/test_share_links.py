@@ -25,7 +25,7 @@ from planner.web_server import ServerLog
 from tests.support.builders import EXAMPLES, a_node, a_plan, a_vm
 from tests.support.running import running_cluster
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 PASSWORD = "blue harbour"
 
@@ -155,6 +155,7 @@ def test_share_link_shows_latest_revision_unless_pinned_to_specific_revision(
     assert "Revision 1" in client.get(first).text
 
 
+@pytest.mark.slow
 def test_link_to_superseded_release_shows_notice(client, share, row, alice):
     release = release_plan(row=row, by=alice, status="construction")
     _, address = share(release=release)
@@ -181,6 +182,7 @@ def test_shared_release_shows_notice_when_rule_pack_was_updated_after_release(
     assert ["are based on newer rules" in each for each in (before, after)] == [False, True]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("shows", ["design", "findings", "all"])
 def test_share_link_content_setting_controls_whether_visitor_gets_findings_and_pdf(
     client, team, alice, shows
@@ -304,6 +306,7 @@ def test_visitor_cannot_retry_recently_failed_pdf(client, share, row):
 # Creating and revoking links
 
 
+@pytest.mark.slow
 def test_share_link_can_be_emailed_and_password_protected_without_storing_plaintext_token(
     sign_in, row, client, alice, settings, mail_server, django_capture_on_commit_callbacks
 ):
@@ -335,6 +338,7 @@ def test_share_link_can_be_emailed_and_password_protected_without_storing_plaint
     assert web.get(page).context["address"] == ""
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("field", "value"),
     [
@@ -386,6 +390,7 @@ def test_share_link_of_former_member_is_suspended_until_another_member_takes_it_
     assert Event.objects.first().kind in ("link.kept", "link.viewed")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("days_left", "works_days"), [(-400, 30), (10, 40), (350, 365)])
 def test_extending_link_adds_30_days_up_to_one_year(
     client, sign_in, share, row, alice, days_left, works_days
@@ -518,6 +523,7 @@ def test_shared_page_headline_names_capacity_risk_even_though_verdict_is_support
     assert 'data-verdict="supported"' not in headline
 
 
+@pytest.mark.slow
 def test_share_link_form_preselects_released_revision_and_shared_drafts_are_labeled_draft(
     client, share, row, alice, sign_in
 ):

@@ -121,6 +121,7 @@ def test_publishing_for_the_build_is_no_acceptance_by_the_client(web, team, alic
     assert marks(web, row)["proposal"] == "current"
 
 
+@pytest.mark.everyday
 def test_build_has_a_tick_only_while_no_step_is_open(web, alice, sound):
     complete_steps(sound, alice, slice(-1))
     shown = marks(web, sound)
@@ -198,6 +199,7 @@ def test_today_has_no_stages_of_work_and_its_change_has_all(web, team, alice):
     assert header_marks(open_page(web, "plan-proposal-send", change)) == marks(web, change)
 
 
+@pytest.mark.everyday
 def test_guest_learns_nothing_about_the_sale(team, alice):
     seen = []
     for stage in STAGES[:4]:
@@ -371,6 +373,7 @@ def test_plans_opens_the_cluster_that_has_a_problem(web, team, alice):
     assert list_row(web, dmz).find_class("badge-verdict")
 
 
+@pytest.mark.everyday
 def test_design_gets_its_tick_after_the_wizards_last_step(web):
     first = visit(web, reverse("wizard"))
 

@@ -47,6 +47,7 @@ def test_history_is_one_timeline(web, row):
     ]
 
 
+@pytest.mark.everyday
 def test_guest_sees_only_the_design_and_its_documents(row):
     assert kinds(editing_guest(row), row) == ["revision", "revision", "release", "report"]
 

@@ -172,6 +172,7 @@ def test_imported_file_with_baseline_creates_both_plans(web, project, team):
     assert [today.document, option.document] == [row.document for row in project]
 
 
+@pytest.mark.everyday
 def test_planned_fix_for_a_node_name_keeps_the_server(web, team, alice):
     (today,) = a_running_project(team, alice)
     names = {"HD-HV1": "HD_HV1"}

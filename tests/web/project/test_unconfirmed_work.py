@@ -55,6 +55,7 @@ def is_question(page):
     return bool(page.tree.xpath("//button[@value='called-off']"))
 
 
+@pytest.mark.everyday
 @pytest.mark.parametrize("is_sold", [True, False])
 def test_every_way_to_start_a_change_asks(web, team, alice, is_sold):
     option = closed_upgrade(team, alice, is_sold=is_sold)

@@ -106,6 +106,7 @@ def test_budget_reaches_the_client_only_if_it_is_stated(job, is_stated):
     assert "As a lease" in page.text
 
 
+@pytest.mark.everyday
 def test_guest_sees_neither_the_budget_nor_the_offers_own_lines(job):
     line = own_line("hardware", "Fabrikam UPS 3000")
     job.revise(prices=prices_with(job.row.document, line))

@@ -2,6 +2,7 @@
 
 from functools import cache
 
+import pytest
 from django.urls import reverse
 
 from planner import cli
@@ -15,6 +16,8 @@ from planner.services.plans.saving import create_plan
 from tests.agreement.phrases import html, plain, text_of
 from tests.support.kept_hosts import three_esxi_hosts
 from tests.support.offers import offer_for
+
+pytestmark = pytest.mark.everyday
 
 
 @cache

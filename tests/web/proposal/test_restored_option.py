@@ -11,7 +11,7 @@ from tests.support.pages import form_data
 from tests.support.projects import a_running_project
 from tests.web.proposal.test_running_cluster import MORE_MEMORY, create, days_of, draft_of, edit
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 
 def add_line(row, user, name, **quantity):

@@ -66,6 +66,7 @@ def test_details_need_no_new_order(team, alice, seed):
     assert not order_stands(order)
 
 
+@pytest.mark.everyday
 def test_naming_the_new_cluster_of_a_replacement_needs_no_new_order(team, alice):
     order = Order(create_project(team=team, plan=replacement(), by=alice), alice).accept()
 

@@ -92,6 +92,7 @@ def respond(web, row, answer, comment=""):
     assert web.post(url(row, "proposal-send-answer"), sent).status_code == 302
 
 
+@pytest.mark.everyday
 def test_publishing_ends_with_client_link_and_only_then_is_project_sent(web, row, client):
     assert step(web, row).title == SEND
     waiting = web.post(url(row, "proposal-send-release"), publish_form(web, row), follow=True)

@@ -95,6 +95,7 @@ def test_first_form_does_not_overwrite_a_proposal_from_the_api(web, design, bob)
     assert saved(design).title == "Mine"
 
 
+@pytest.mark.everyday
 def test_first_form_does_not_overwrite_a_colleagues_first_form(web, design, bob):
     mine = open_page(web, "plan-proposal", design)
     select_next(open_page(browser_of(bob), "plan-proposal", design), title="Theirs")

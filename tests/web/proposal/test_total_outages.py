@@ -84,6 +84,7 @@ def test_nodes_in_one_chassis_are_such_a_risk(web, team, alice):
     assert "Blade 1" in sentence
 
 
+@pytest.mark.everyday
 def test_accepted_risk_is_still_named(web, team, alice):
     row = job_at("design", team, alice)
     Order(row, alice)

@@ -16,6 +16,8 @@ from planner.services.teams.audit_verification import first_broken_event
 from tests.support.builders import a_plan
 from tests.web.teams.test_policy import answers
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture
 def row(team, alice):

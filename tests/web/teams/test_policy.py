@@ -13,7 +13,7 @@ from planner.services.teams.team_policy import policy_of_team
 from tests.support.builders import example
 from tests.support.pages import markup
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 RULE = "host.balanced-power-plan"  # yields a recommendation for the plan below
 
 

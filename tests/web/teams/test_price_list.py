@@ -17,7 +17,7 @@ from planner.web.teams.price_list import PriceForm
 from tests.support.builders import a_node, a_plan
 from tests.support.pages import form_data
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 SERVER = a_node(
     "HV01",

@@ -15,6 +15,8 @@ from planner.services.teams.teams import create_team
 from tests.support.builders import a_plan
 from tests.support.pages import markup
 
+pytestmark = pytest.mark.everyday
+
 PASSWORD = "a sturdy fence 42"
 CAROL = "carol@example.org"
 
@@ -137,6 +139,7 @@ TEAM_POSTS = [
 ]
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(("path", "data"), TEAM_POSTS)
 @pytest.mark.parametrize("who", ["bob", "mallory"])
 def test_non_owner_gets_404_on_team_management_routes(

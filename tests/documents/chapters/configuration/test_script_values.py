@@ -3,6 +3,8 @@
 import re
 from collections.abc import Mapping
 
+import pytest
+
 from planner.engine.analysis.unnamed_vms import unnamed_vms
 from planner.engine.core.plan import at_least
 from planner.engine.documents.build_steps.data_file import plan_data
@@ -14,6 +16,8 @@ from planner.engine.documents.chapters.configuration.vms import vms
 from planner.engine.documents.chapters.configuration.wiring import cabling, wiring
 from planner.engine.documents.content.blocks import Table, Text
 from tests.documents.corpus import for_every_plan, plan_named
+
+pytestmark = pytest.mark.slow
 
 # Keys that set nothing: they select a branch of a script, or name what it looks for or counts.
 NOT_SETTINGS = {

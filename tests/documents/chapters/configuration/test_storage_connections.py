@@ -13,6 +13,7 @@ from tests.support.edits import edited
 SMB, FC, POOL = "answers:2012r2-smb", "answers:2008r2-fc", "design:switchless_2022"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "phrase"),
     [

@@ -21,6 +21,8 @@ from tests.documents.conftest import INFO, ISSUED, example
 from tests.documents.proposal.reading import no_pictures
 from tests.support.builders import a_plan
 
+pytestmark = pytest.mark.slow
+
 DESIGN = "Two nodes on iSCSI, Windows Server 2025 Datacenter"
 
 

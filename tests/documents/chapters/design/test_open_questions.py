@@ -29,6 +29,8 @@ from tests.rules.test_missing_values import with_gaps
 from tests.support.generated import count_cases
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 FINISHED = "example:iscsi-2node-2025"
 PLANS = {
     "new": lambda: quick_start({}),

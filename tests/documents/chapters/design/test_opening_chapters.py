@@ -155,6 +155,7 @@ def test_summary_names_every_uncertified_component():
     assert f"on {nodes[0].name} to {nodes[-1].name}" in text
 
 
+@pytest.mark.slow
 def test_existing_cluster_gets_remediations_but_no_decisions_or_assumptions():
     new = replace(plan_named("answers:2019-sas"), quorum=Quorum(witness=Witness(type="none")))
     plan = replace(new, scenario="existing_cluster")

@@ -23,6 +23,8 @@ from tests.documents.corpus import plan_named, texts_of
 from tests.documents.proposal.reading import no_pictures
 from tests.support.running import running_cluster
 
+pytestmark = pytest.mark.slow
+
 FAILURES = "What happens when a part fails"
 TO_BUY = "What to buy with the recommended changes"
 SOUND = quick_start({})

@@ -12,6 +12,8 @@ from planner.engine.rules import check
 from planner.web.help.rule_examples import examples
 from tests.documents.conftest import INFO
 
+pytestmark = pytest.mark.slow
+
 SHUTDOWN, MAINTENANCE = "Shutting down the cluster", "Updating or restarting a node"
 COLD_START = "directory.cold-start-without-domain-controller"
 

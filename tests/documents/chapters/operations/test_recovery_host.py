@@ -37,6 +37,7 @@ def step_text(plan, action):
     return text_of(*(step for step in steps if step.action == action))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("vms", "size"),
     [

@@ -1,11 +1,14 @@
 """Property tests that capacity calculations never raise an error for unusual plan values."""
 
+import pytest
 from hypothesis import strategies as st
 
 from planner.engine.documents.chapters.reasoning import capacity, failures, growth, licenses, memory
 from planner.engine.rules import check
 from planner.web.checks.capacity_answer import capacity_answer
 from tests.support.any_plan import BENT, INVENTED, for_any
+
+pytestmark = pytest.mark.slow
 
 SMALL = 40  # VMs; the placement has its own tests
 

@@ -19,6 +19,8 @@ from planner.engine.rules import check
 from tests.analysis.placement.test_drain_processors import AMD, INTEL, NEW_XEON, OLD_XEON, cluster
 from tests.documents.chapters.design.test_opening_chapters import summary_of
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("vendor", "model", "compatibility", "limit"),

@@ -11,6 +11,8 @@ from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.rules import check
 from tests.documents.corpus import texts_of
 
+pytestmark = pytest.mark.slow
+
 
 def text_with(**values):
     plan = derive(default_answers(nodes=3))

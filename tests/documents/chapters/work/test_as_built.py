@@ -1,5 +1,7 @@
 """Tests for the as-built chapter, which reports how the running cluster deviates from the plan."""
 
+import pytest
+
 from planner.engine import plan_json
 from planner.engine.as_built import compare_with_cluster
 from planner.engine.documents.build_plan import build_plan
@@ -9,6 +11,8 @@ from planner.engine.rules import check
 from tests.as_built.test_comparison import without_witness
 from tests.designs.windows_2019 import set_with_iscsi
 from tests.support.cluster_reports import report_of
+
+pytestmark = pytest.mark.slow
 
 TITLE = "As-built configuration"
 

@@ -107,6 +107,7 @@ def test_document_info_with_attempts_survives_json_round_trip():
     assert again == info
 
 
+@pytest.mark.slow
 def test_word_export_shows_checkmarks_for_completed_steps():
     full_document = build_plan(PLAN, check(PLAN), replace(INFO, attempts=(attempt(ON_NODES),)))
     steps = tuple(each for each in full_document.sections if each.title.startswith("Stage"))

@@ -36,6 +36,8 @@ from tests.documents.corpus import texts_of
 from tests.project.test_text_stays_text import no_pictures
 from tests.support.kept_hosts import fully_validated
 
+pytestmark = pytest.mark.slow
+
 
 def text_of(plan, part=None, info=INFO):
     return "\n".join(texts_of(build_plan_document(plan, info, part)))

@@ -20,6 +20,8 @@ from tests.change_plan.test_tasks import sound
 from tests.documents.conftest import INFO, html_of
 from tests.project.test_text_stays_text import no_pictures
 
+pytestmark = pytest.mark.slow
+
 TITLE = '=HYPERLINK("https://example.com")'
 MARKUP = "<b>Dana</b> & {{ team }}"
 

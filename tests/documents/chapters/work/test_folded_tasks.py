@@ -36,6 +36,8 @@ from tests.support.blanks import blank_values
 from tests.support.clusters import for_any_cluster
 from tests.support.folded import printed_for
 
+pytestmark = pytest.mark.slow
+
 
 @cache
 def cluster(nodes=3, **answers):

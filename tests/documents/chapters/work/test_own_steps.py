@@ -75,6 +75,7 @@ def test_logged_title_is_no_formula_and_still_finds_its_step():
     assert TaskIndex(all_tasks(plan)).task_of(step="1.2b", title=title, script="").number == "1.2b"
 
 
+@pytest.mark.slow
 def test_own_text_stays_text_in_html_word_and_excel():
     plan = edited(BUILD, steps_of(BUILD)[1])
 
@@ -90,6 +91,7 @@ def test_own_text_stays_text_in_html_word_and_excel():
         assert any(text in str(cell.value) for cell in cells)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CHANGES)
 def test_every_step_of_a_change_prints_its_note_and_own_step_once(name):
     plan = change(name)

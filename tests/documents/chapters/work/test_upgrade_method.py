@@ -8,6 +8,8 @@ from tests.documents.chapters.work.test_change_plan import text_of
 from tests.documents.proposal.test_buyer_figures import whole
 from tests.documents.proposal.test_promises import sections
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(("method", "erases"), [("in_place", False), (None, True)])
 def test_signed_pages_and_team_sheets_follow_the_method(method, erases):

@@ -27,7 +27,7 @@ from tests.support.builders import (
 from tests.support.pages import form_data
 from tests.support.stored import now
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 
 @pytest.fixture

@@ -21,7 +21,7 @@ from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_node, a_plan, example
 from tests.support.pages import form_data, tab_url
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 PAGES = {"servers": servers, "networks": networks, "storage": storage, "cluster": cluster}
 

@@ -35,6 +35,7 @@ def test_assessment_leads_to_the_layout_until_it_is_confirmed(web, store, cards)
     assert not open_step(web, row, LAST.slug).tree.xpath(link)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ports", [None, PORTS])
 def test_documents_qualify_only_an_assumed_layout(ports):
     today = running_cluster(cards=CARDS, ports=ports)

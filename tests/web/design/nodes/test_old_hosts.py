@@ -45,6 +45,7 @@ def test_answer_file_describes_hosts():
     assert quick_start(MIGRATION).migration.hosts == ()
 
 
+@pytest.mark.slow
 def test_export_gives_the_hosts_unless_the_answer_file_does(tmp_path):
     (tmp_path / "vms.xlsx").write_bytes(rvtools([vm_row("web")]))
 

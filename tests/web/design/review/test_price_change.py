@@ -1,5 +1,7 @@
 """The review of an edit states the total that the proposal has after saving."""
 
+import pytest
+
 from planner.engine.core.running.baseline import start_change
 from planner.services.offers.option_prices import option_prices
 from planner.services.offers.options import add_option
@@ -9,6 +11,8 @@ from tests.support.projects import reloaded
 from tests.web.design.pages import open_step
 from tests.web.design.review.test_review import effects, headline, one_more_node
 from tests.web.proposal.test_running_cluster import create, edit
+
+pytestmark = pytest.mark.everyday
 
 
 def price(web, row, **values):

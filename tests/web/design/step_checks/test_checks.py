@@ -11,6 +11,8 @@ from tests.support.client_designs import client_design
 from tests.support.stored import now
 from tests.web.design.pages import example, open_step
 
+pytestmark = pytest.mark.slow
+
 LEVELS = ["Blocker", "Unsupported", "Risk", "Recommendation", "Open question", "Passed"]
 KNOWN = {"servers": "known"}
 

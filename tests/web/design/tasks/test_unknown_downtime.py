@@ -61,6 +61,7 @@ CHANGES = {
 }
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("field", CHANGES)
 def test_unknown_downtime_has_its_missing_value(field):
     change = change_plan(CHANGES[field]()).without_full_validation

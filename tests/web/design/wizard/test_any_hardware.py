@@ -14,6 +14,8 @@ from planner.web.parts.wizard_steps.steps import BY_SLUG
 from tests.support.generated import count_cases
 from tests.web.design.designs import cards
 
+pytestmark = pytest.mark.slow
+
 STEPS_PER_SEED = 8
 STORAGE = {
     "storage": list(FIRST_VERSION),

@@ -15,6 +15,8 @@ from planner.web.design.workload.vm_totals import estimate_vcpus
 from tests.support.stored import now
 from tests.web.design.pages import EXPORT, open_step
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def imported(tmp_path):

@@ -6,6 +6,8 @@ from planner.engine.designer.quick_start import quick_start
 from tests.support.stored import now
 from tests.web.design.pages import browser_of, open_step, step_after
 
+pytestmark = pytest.mark.everyday
+
 
 @pytest.fixture
 def bobs(bob):

@@ -188,6 +188,7 @@ def test_power_supplies_of_new_hardware_stay_a_choice_of_each_option(alice, powe
     assert {node.power_feeds for node in reloaded(power_options[1]).document.nodes} == {("A", "B")}
 
 
+@pytest.mark.everyday
 @pytest.mark.parametrize(
     ("job", "origins", "rows"),
     [

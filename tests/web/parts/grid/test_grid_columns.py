@@ -12,7 +12,7 @@ from planner.web.parts.grid.sections import PLAN_SECTIONS
 from tests.support.builders import a_node, a_plan
 from tests.support.pages import form_data, tab_url
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 GRIDS = [spec for section in PLAN_SECTIONS for spec in section.grids]
 
 

@@ -15,7 +15,7 @@ from planner.web.parts.grid.page_form import PageForm
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface
 from tests.support.pages import form_data, markup, tab_url
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 BASE = a_plan(
     a_node("HV01"),
@@ -120,6 +120,7 @@ def test_conflict_is_shown_again_when_colleague_changes_value_again(web, row, ne
     assert stored() == lan(vlan=13)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "extra", [{"seen": "x"}, {"seen": ""}, {"seen": "99"}, {VLAN: "both", "seen": "2"}]
 )

@@ -46,6 +46,8 @@ from tests.support.purchases import answered, client_hardware, in_price_units
 from tests.support.vm_imports import add_export
 from tests.web.proposal.test_running_cluster import draft_of
 
+pytestmark = pytest.mark.slow
+
 INFO = DocumentInfo(made_on=TODAY.isoformat())
 GROUPS = ("hardware", "licences", "services")
 MARKUP = '=1+1 <u>"GST"</u> & Co'

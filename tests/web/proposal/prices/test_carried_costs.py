@@ -61,6 +61,7 @@ class Prices:
         return names(form_data(self.page))[0][0]
 
 
+@pytest.mark.everyday
 def test_revised_quote_reprices_a_server_whose_model_was_entered(team, alice, sign_in):
     row = single(team, alice, quick_start(ANSWERS))
     prices = Prices(sign_in(alice), row)

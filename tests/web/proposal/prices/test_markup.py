@@ -229,6 +229,7 @@ def texts_in_file(data):
     return texts or [data.decode(errors="replace")]
 
 
+@pytest.mark.everyday
 def test_costs_are_in_no_document_email_webhook_or_rest_reply(
     editor, row, team, alice, mallory, proposal_url, settings
 ):
@@ -270,6 +271,7 @@ def test_costs_are_in_no_document_email_webhook_or_rest_reply(
     assert "EUR" not in " ".join(outputs["guest"])  # The step bar has the total.
 
 
+@pytest.mark.everyday
 def test_costs_reach_a_reviewer_but_no_viewer_or_client(editor, row, alice, bob, proposal_url):
     mark_up_server(editor, proposal_url, "11,487.31", "13.579")
     listed = ListedPrice(kind="server", name="R660", cents=1_500_000, cost_cents=1_148_731)

@@ -167,6 +167,7 @@ def test_currency_question_names_every_reason(job):
     assert all(word in review.form["currency"].help_text for word in ("USD", "the euro"))
 
 
+@pytest.mark.everyday
 def test_visible_sheet_with_prices_is_read_and_named(job):
     sheets = {
         "Terms": [["Terms", "apply"]] * 20,

@@ -51,6 +51,7 @@ def test_yearly_total_needs_no_cores_and_its_complete_result_is_on_page_1(web, r
     assert web.get(reverse("plan-proposal-send", args=[row.code])).status_code == 200
 
 
+@pytest.mark.everyday
 def test_incomplete_comparison_is_omitted_with_a_warning(web, row, alice):
     url = reverse("plan-proposal-costs", args=[row.code])
     create(web, row)

@@ -52,6 +52,7 @@ def ordered_cables(plan):
     return sum(line.quantity for line in bill_of_materials(plan) if line.group == "Cables")
 
 
+@pytest.mark.everyday
 @pytest.mark.parametrize(
     ("typed", "follows"),
     [

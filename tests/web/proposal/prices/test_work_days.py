@@ -140,6 +140,7 @@ def with_vm_count(count):
     return lambda plan: replace(plan, vms=(replace(plan.vms[0], count=count, nics=()),))
 
 
+@pytest.mark.everyday
 def test_accepted_estimates_follow_the_design_until_they_are_edited(web, team, alice):
     row = create_plan(team=team, plan=with_vm_count(40)(NEW), by=alice)
     create(web, row)
