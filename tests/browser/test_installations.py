@@ -117,11 +117,19 @@ def git_url(_programs, folder):
     return f"git+{repository.as_uri()}"
 
 
+@pytest.fixture(scope="module")
+def programs(tmp_path_factory):
+    """Return the program folder of a new virtual environment, which keeps the dependencies."""
+    folder = tmp_path_factory.mktemp("env")
+    run(sys.executable, "-m", "venv", folder)
+    return folder / "bin"
+
+
 @pytest.mark.package
 @pytest.mark.parametrize("source", [wheel, git_url])
-def test_installed_package_runs_cli_and_serves_first_plan(tmp_path, browser, source):
-    programs, outside = tmp_path / "env/bin", outside_checkout(tmp_path)
-    run(sys.executable, "-m", "venv", programs.parent)
+def test_installed_package_runs_cli_and_serves_first_plan(tmp_path, browser, programs, source):
+    outside = outside_checkout(tmp_path)
+    run(programs / "pip", "uninstall", "--yes", "clusterwright")
     run(programs / "pip", "install", "--quiet", "--no-compile", source(programs, tmp_path))
     command = programs / "clusterwright"
     plan = ROOT / "planner" / "examples" / "iscsi-2node-2025.json"
