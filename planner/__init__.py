@@ -1,3 +1,3 @@
 """Clusterwright, a Django app for planning and checking Hyper-V failover clusters."""
 
-__version__ = "1.9.0"
+__version__ = "2.0.0"
