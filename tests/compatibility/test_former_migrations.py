@@ -13,8 +13,10 @@ import pytest
 import time_machine
 from django.apps import apps
 from django.core import serializers
+from django.core.management import call_command
 from django.core.management.color import no_style
 from django.db import connection
+from django.test import override_settings
 
 from planner.engine import plan_json
 from planner.engine.change_plan import dated_tasks
@@ -289,3 +291,25 @@ def test_plan_that_is_split_off_for_a_former_client_gets_its_own_migration(team,
 
     assert now(former).migration.rollback_days == 30
     assert now(row).migration is None
+
+
+def test_damaged_plan_stops_no_upgrade_and_does_not_open_without_its_migration(rows, caplog):
+    ConvertedMove.objects.all().delete()
+    damaged = rows["Settings A"]
+    damaged.moves.update(export=b"damaged")
+
+    convert_former_moves(PlanRow.objects.all())
+
+    assert str(damaged.code) in caplog.text
+    assert now(rows["Draft A"]).moves_from_hosts
+    with pytest.raises(ConvertedMove.DoesNotExist):
+        now(damaged)
+
+
+def test_migrating_only_our_app_converts_too(rows):
+    ConvertedMove.objects.all().delete()
+
+    with override_settings(MIGRATION_MODULES={}):
+        call_command("migrate", "planner", verbosity=0)
+
+    assert now(rows["Settings A"]).migration.method == "wac"

@@ -37,7 +37,10 @@ class Command(migrate.Command):
             elif target in squashed.replaces and not skips_migrating:
                 self._step_into(squashed, options)
         super().handle(*args, **options)
-        if not (options["app_label"] or options["plan"] or options["check_unapplied"]):
+        reaches_latest = options["app_label"] in (None, "planner") and not prefix
+        if reaches_latest and not (
+            options["plan"] or options["check_unapplied"] or options["prune"]
+        ):
             _complete_records()
 
     def migration_progress_callback(

@@ -1,9 +1,11 @@
 """Works out a plan's migration fields from the export and the settings that are stored with it."""
 
+import logging
 import zlib
 from dataclasses import replace
 from typing import get_args
 
+from django.core.exceptions import ObjectDoesNotExist
 from django.db.models import F, QuerySet
 
 from planner.engine import plan_json
@@ -31,12 +33,21 @@ from planner.services.plans.stored_plan import plan_with
 from planner.services.workload.import_vms import imported_vms
 from planner.services.workload.moves import stored_move
 
+log = logging.getLogger(__name__)
+
 
 def convert_former_moves(rows: QuerySet[PlanRow]) -> None:
-    """Store the conversion of each plan that has such a migration and no conversion yet."""
+    """Store the conversion of each plan that has such a migration and no conversion yet.
+
+    A damaged plan is logged, because it must not keep the server from starting.
+    """
     for row in rows.filter(separate_move_until__gte=F("history_from"), converted_move=None):
-        revision = row.revisions.get(number=row.separate_move_until)
-        conversion = _convert(row, plan_with(revision.digests))
+        try:
+            revision = row.revisions.get(number=row.separate_move_until)
+            conversion = _convert(row, plan_with(revision.digests))
+        except ObjectDoesNotExist, zlib.error, ValueError:
+            log.warning("Plan %s is damaged, so its migration was not converted.", row.code)
+            continue
         content = zlib.compress(plan_json.compact(Conversion, conversion))
         ConvertedMove.objects.create(plan=row, version=revision.number, content=content)
 
