@@ -35,7 +35,6 @@ def small():
         return file.getvalue()
 
 
-@pytest.mark.sampled(5)
 @pytest.mark.parametrize("name", NAMES)
 @pytest.mark.parametrize("statement", ua.STATEMENTS)
 def test_example_build_plan_passes_pdf_ua_check(tagged, name, statement):

@@ -143,6 +143,7 @@ def test_copy_keeps_a_title_that_was_typed_for_it(web, standard):
 
 @both_ways
 @pytest.mark.parametrize("name", ["running-2node-2022", "kept-host-2025"])
+@pytest.mark.everyday
 @pytest.mark.sampled(2)
 def test_no_mark_reaches_the_pages_history_or_files_of_a_copy(web, team, alice, name, start):
     source = create_project(team=team, plan=marked(example(name)), by=alice)
