@@ -11,10 +11,10 @@ from planner.web.design.nodes.licenses import license_cost
 SERVER = "2 x 8 cores, 128 GB"
 
 
-def migration(vms, *, keeps_hosts=True, **answers):
-    hosts = {"name": "HOST1 to HOST5", "server": SERVER, "windows_server": "2019"}
+def migration(vms, *, keeps_hosts=True, server=SERVER, **answers):
+    hosts = {"name": "HOST1 to HOST5", "server": server, "windows_server": "2019"}
     hosts |= {"in_domain": True, "becomes_node": keeps_hosts}
-    cluster = {"nodes": 6, "server": SERVER, "vms": f"{vms} x 1/2/40", "growth": "0%"}
+    cluster = {"nodes": 6, "server": server, "vms": f"{vms} x 1/2/40", "growth": "0%"}
     return quick_start({"scenario": "hyper_v_migration", "hosts": [hosts], **cluster, **answers})
 
 
@@ -39,3 +39,10 @@ def test_entered_edition_stays_and_its_cost_includes_the_migration():
     assert plan.edition == "standard"
     assert interim_packs(plan)
     assert license_cost(plan, "standard") != license_cost(without_kept_hosts, "standard")
+
+
+def test_few_vms_get_standard_while_the_cores_are_unknown():
+    with pytest.warns(UserWarning, match="not a known processor"):
+        plan = migration(10, server="Xeon Gold 9999, 128 GB")
+
+    assert plan.edition == "standard"
