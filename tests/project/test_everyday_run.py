@@ -38,7 +38,7 @@ def test_folder_and_markers_decide_whether_a_test_is_slow(folder, markers, expec
 
     mark_slow_tests([case])
 
-    assert is_slow(case) == expected
+    assert ("slow" in case.marks) == expected
 
 
 def test_sample_counts_only_the_cases_that_are_not_slow_anyway():

@@ -34,6 +34,7 @@ def mark_slow_tests(items):
     case_counts = Counter()
     for item in items:
         if is_slow(item):
+            item.add_marker("slow")  # so that "-m 'not slow'" leaves out the very slow ones too
             continue
         test = item.nodeid.partition("[")[0]
         case_counts[test] += 1
