@@ -26,7 +26,7 @@ from tests.support.service import PATIENCE_S, Browser, NoAnswerError
 NODES, VMS = 2, 4
 CONFLICT = b'id="conflict"'
 CHOICE = re.compile(
-    r'name="(choice:[^"]+)" value="theirs"[^>]*>.*?</span> (.*?)</label>', re.DOTALL
+    r'name="(choice:[^"]+)"\s+value="theirs"[^>]*>.*?</span>\s+(.*?)\s*</label>', re.DOTALL
 )
 SEEN = re.compile(r'name="seen" value="(\d+)"')
 GIVES_WAY = 0.3  # share of conflicts resolved with the other user's value
