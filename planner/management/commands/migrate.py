@@ -22,6 +22,7 @@ class Command(migrate.Command):
 
     def handle(self, *args: Any, **options: Any) -> None:
         prefix = options["migration_name"]
+        skips_migrating = options["plan"] or options["check_unapplied"] or options["prune"]
         if options["app_label"] == "planner" and prefix:
             migrations = MigrationLoader(None).disk_migrations
             squashed = migrations["planner", SQUASHED]
@@ -31,16 +32,13 @@ class Command(migrate.Command):
                 if app == "planner" and name.startswith(prefix)
             ]
             target = matches[0] if len(matches) == 1 else None  # Django reports a bad prefix
-            skips_migrating = options["plan"] or options["check_unapplied"] or options["prune"]
             if target == squashed.replaces[-1]:  # the same state as after the squashed migration
                 options["migration_name"] = SQUASHED
             elif target in squashed.replaces and not skips_migrating:
                 self._step_into(squashed, options)
         super().handle(*args, **options)
         reaches_latest = options["app_label"] in (None, "planner") and not prefix
-        if reaches_latest and not (
-            options["plan"] or options["check_unapplied"] or options["prune"]
-        ):
+        if reaches_latest and not skips_migrating:
             _complete_records()
 
     def migration_progress_callback(
