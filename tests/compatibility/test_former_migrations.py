@@ -26,7 +26,7 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.prices import total
 from planner.engine.offers.schedule import calendar
 from planner.engine.schema import Application, Client, MaintenanceWindow, MigrationChoices
-from planner.models import ConvertedMove, Plan as PlanRow, Revision, User
+from planner.models import ConvertedMove, Move, Plan as PlanRow, Revision, StepRecord, User
 from planner.services.clients.client_choice import ClientChange
 from planner.services.documents.production import revision_content
 from planner.services.former_moves.conversion import convert_former_moves
@@ -42,6 +42,7 @@ from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import plan_with
 from planner.services.plans.undo import restore_plan, restore_revision, revision_like, undo_save
 from planner.services.plans.verdicts import report_of
+from planner.services.plans.wave_records import IS_FOR_WAVE
 from planner.services.projects.project_dates import project_dates
 from planner.services.workload.moves import change_settings, stored_move
 from tests.second_week.person import Person
@@ -313,3 +314,15 @@ def test_migrating_only_our_app_converts_too(rows):
         call_command("migrate", "planner", verbosity=0)
 
     assert now(rows["Settings A"]).migration.method == "wac"
+
+
+def test_damaged_plan_with_recorded_waves_stops_no_upgrade(rows):
+    ConvertedMove.objects.all().delete()
+    Move.objects.update(export=b"damaged")
+    unfilled = StepRecord.objects.filter(IS_FOR_WAVE, vms__isnull=True)
+    count = unfilled.count()
+
+    with override_settings(MIGRATION_MODULES={}):
+        call_command("migrate", verbosity=0)
+
+    assert unfilled.count() == count > 0

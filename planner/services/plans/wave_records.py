@@ -4,7 +4,7 @@ from collections.abc import Collection
 from itertools import pairwise
 
 from django.db import transaction
-from django.db.models import Q, QuerySet
+from django.db.models import F, Q, QuerySet
 
 from planner.engine.change_plan.new_cluster.fixed_waves import (
     WAVE_IN_STEP_KEY,
@@ -105,7 +105,9 @@ def add_moved_vms(*, row: PlanRow, wave: str, vms: Collection[str], by: User) ->
 def fill_earlier_records() -> None:
     """Store the VMs of the waves that version 1.9.0 or earlier recorded without them."""
     unfilled = StepRecord.objects.filter(IS_FOR_WAVE, vms__isnull=True)
-    for row in PlanRow.objects.filter(pk__in=unfilled.values("plan")):
+    rows = PlanRow.objects.filter(pk__in=unfilled.values("plan"))
+    is_too_damaged_to_convert = Q(separate_move_until__gte=F("history_from"), converted_move=None)
+    for row in rows.exclude(is_too_damaged_to_convert):
         with transaction.atomic():
             _fill_records(row, list(unfilled.filter(plan=row)))
 
