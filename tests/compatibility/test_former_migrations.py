@@ -314,6 +314,7 @@ def test_migrating_only_our_app_converts_too(rows):
         call_command("migrate", "planner", verbosity=0)
 
     assert now(rows["Settings A"]).migration.method == "wac"
+    assert not StepRecord.objects.filter(IS_FOR_WAVE, vms__isnull=True).exists()
 
 
 def test_damaged_plan_with_recorded_waves_stops_no_upgrade(rows):
