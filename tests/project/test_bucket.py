@@ -82,7 +82,7 @@ def store():
     handler = type("Fresh", (Store,), {"objects": {}})
     server = ThreadingHTTPServer(("127.0.0.1", 0), handler)
     server.daemon_threads = True
-    Thread(target=server.serve_forever, daemon=True).start()
+    Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
     yield server.server_port, handler.objects
     server.shutdown()
     server.server_close()

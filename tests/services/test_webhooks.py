@@ -48,7 +48,7 @@ def program(settings):
             pass
 
     server = HTTPServer(("127.0.0.1", 0), Handler)
-    Thread(target=server.serve_forever, daemon=True).start()
+    Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
     host = f"127.0.0.1:{server.server_port}"
     settings.WEBHOOK_HOSTS = frozenset({host})
     yield f"http://{host}/plans", Handler, got
@@ -124,7 +124,7 @@ def self_signed(settings, tmp_path):
     context.load_cert_chain(tmp_path / "both.pem")
     server = HTTPServer(("127.0.0.1", 0), BaseHTTPRequestHandler)
     server.socket = context.wrap_socket(server.socket, server_side=True)
-    Thread(target=server.serve_forever, daemon=True).start()
+    Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
     host = f"127.0.0.1:{server.server_port}"
     settings.WEBHOOK_HOSTS = frozenset({host})
     yield f"https://{host}/secret-path"
