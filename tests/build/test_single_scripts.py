@@ -16,8 +16,6 @@ from tests.designs import DESIGNS
 from tests.documents.build_steps.test_scripts import scripts
 from tests.documents.build_steps.test_step_claims import with_dhcp
 
-pytestmark = pytest.mark.everyday
-
 
 def test_iscsi_script_prompts_once_for_missing_target_name(delivered):
     """A plan from the quick start form names no iSCSI target.
@@ -168,6 +166,7 @@ def test_scripts_refuse_to_run_in_powershell_7_on_windows(delivered):
     assert "Use Windows PowerShell" in error
 
 
+@pytest.mark.everyday
 def test_address_script_warns_before_cutting_off_connection(delivered):
     """The NIC already has an address from DHCP, which the planned address will replace."""
     cluster = delivered(KITS["iscsi"]())
@@ -287,6 +286,7 @@ def test_rdma_check_includes_connections_to_nodes_at_unplanned_ip_addresses(deli
     assert (fast["errors"], fast["said"][-1:]) == ([], ["All 2 connections are RDMA-capable."])
 
 
+@pytest.mark.everyday
 def test_clear_drives_script_lists_drive_contents_before_wiping(delivered):
     cluster = delivered(small(KITS["storage_spaces_direct"](), nodes=1))
     cluster.build(until="Clear-drives.ps1")
@@ -301,6 +301,7 @@ def test_clear_drives_script_lists_drive_contents_before_wiping(delivered):
     assert f"Deleting all data on {listed.partition(chr(10))[2]}" in wiped["said"]
 
 
+@pytest.mark.everyday
 def test_format_script_identifies_each_disk_by_lun(delivered):
     """Two volumes have the same size, so size alone cannot identify a disk."""
     cluster = delivered(small(KITS["iscsi"](), nodes=1))

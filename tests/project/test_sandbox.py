@@ -104,6 +104,7 @@ def test_lower_of_inherited_and_requested_memory_limit_applies(kib, mib):
     assert [float(each) for each in ended.stdout.split()] == [mib, mib]
 
 
+@pytest.mark.slow
 def test_sleeping_subprocess_is_stopped_at_time_limit(run):
     started = time.monotonic()
 
@@ -123,6 +124,7 @@ def test_cpu_time_limit_ends_busy_subprocess_without_help_from_parent_process(tm
     assert ended.returncode == -signal.SIGXCPU
 
 
+@pytest.mark.slow
 def test_timeout_also_kills_children_of_subprocess(run, tmp_path):
     note = tmp_path / "pid"
 
@@ -136,6 +138,7 @@ def test_timeout_also_kills_children_of_subprocess(run, tmp_path):
     assert not _runs(pid)
 
 
+@pytest.mark.slow
 def test_busy_subprocess_cleans_up_and_exits_when_parent_is_killed(tmp_path):
     (tmp_path / "orphan.py").write_text(
         f"import os, pathlib, sys; sys.path.insert(0, {str(sandbox.ROOT)!r})\n"
