@@ -27,6 +27,7 @@ from planner.engine.offers.prices import total
 from planner.engine.offers.schedule import calendar
 from planner.engine.schema import Application, Client, MaintenanceWindow, MigrationChoices
 from planner.models import ConvertedMove, Move, Plan as PlanRow, Revision, StepRecord, User
+from planner.models.build_records import IS_FOR_WAVE
 from planner.services.clients.client_choice import ClientChange
 from planner.services.documents.production import revision_content
 from planner.services.former_moves.conversion import convert_former_moves
@@ -42,7 +43,6 @@ from planner.services.plans.split import split_plan
 from planner.services.plans.stored_plan import plan_with
 from planner.services.plans.undo import restore_plan, restore_revision, revision_like, undo_save
 from planner.services.plans.verdicts import report_of
-from planner.services.plans.wave_records import IS_FOR_WAVE
 from planner.services.projects.project_dates import project_dates
 from planner.services.workload.moves import change_settings, stored_move
 from tests.second_week.person import Person

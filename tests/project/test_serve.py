@@ -13,6 +13,7 @@ from django.core.management import CommandError, call_command
 from django.db import connection, transaction
 
 from planner.management.commands import serve
+from tests.support.commands import in_sqlite
 
 pytestmark = pytest.mark.slow
 
@@ -196,14 +197,15 @@ def test_child_processes_exit_when_supervisor_is_killed(together):
     wait_until(lambda: not any(map(is_there, children())))
 
 
-def test_supervisor_starts_without_loading_rules_or_proposals():
+def test_supervisor_starts_without_loading_rules_or_proposals(tmp_path):
     """The web server starts only after this process, so every import here delays a restart."""
     code = (
-        "import sys, django; django.setup(); import planner.management.commands.serve; "
+        "import sys; from planner.management.commands import serve; serve.prepare(); "
         "print(*sys.modules)"
     )
+    in_sqlite(tmp_path, "migrate")
 
-    loaded = set(subprocess.check_output([sys.executable, "-c", code], text=True).split())
+    loaded = set(in_sqlite(tmp_path, "shell", "--no-imports", "--command", code).stdout.split())
 
     assert "planner.models" in loaded
     assert loaded.isdisjoint({"planner.engine.rules", "planner.engine.documents.proposal"})

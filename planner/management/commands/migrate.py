@@ -11,8 +11,13 @@ from django.db import connection
 from django.db.migrations import Migration
 from django.db.migrations.loader import MigrationLoader
 
-from planner.models import Plan as PlanRow
+from planner.models import Plan as PlanRow, StepRecord
+from planner.models.build_records import IS_FOR_WAVE
+from planner.models.plans import IS_UNCONVERTED
 from planner.services.backup.migration_history import unsquashed_executor
+lazy from planner.services.former_moves.conversion import convert_former_moves
+lazy from planner.services.plans.hardware_rebuilding import rebuild_hardware
+lazy from planner.services.plans.wave_records import fill_earlier_records
 
 SQUASHED = "0001_squashed_0088"
 
@@ -68,12 +73,16 @@ class Command(migrate.Command):
 
 
 def _complete_records() -> None:
-    """Fill in what needs today's code, which a migration must not import."""
-    # These load the rules, which would slow down a command that only inspects the migrations.
-    from planner.services.former_moves.conversion import convert_former_moves
-    from planner.services.plans.hardware_rebuilding import rebuild_hardware
-    from planner.services.plans.wave_records import fill_earlier_records
+    """Fill in what needs today's code, which a migration must not import.
 
-    convert_former_moves(PlanRow._base_manager.all())  # first, because the others read the plans
-    rebuild_hardware(PlanRow._base_manager.filter(has_outdated_hardware=True))
-    fill_earlier_records()
+    These functions load the rules, which would delay every start, so each is called only if needed.
+    """
+    unconverted = PlanRow._base_manager.filter(IS_UNCONVERTED)
+    if unconverted.exists():  # first, because the others read the plans
+        convert_former_moves(unconverted)
+    outdated = PlanRow._base_manager.filter(has_outdated_hardware=True)
+    if outdated.exists():
+        rebuild_hardware(outdated)
+    unfilled = StepRecord.objects.filter(IS_FOR_WAVE, vms__isnull=True)
+    if unfilled.exists():
+        fill_earlier_records(unfilled)

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import get_args
 
 from django.core.exceptions import ObjectDoesNotExist
-from django.db.models import F, QuerySet
+from django.db.models import QuerySet
 
 from planner.engine import plan_json
 from planner.engine.analysis.waves import MIB_PER_GIB
@@ -24,6 +24,7 @@ from planner.engine.schema.work import MAX_COPY_RATE, Weekday
 from planner.engine.vm_moves.former_migration import Conversion, FormerWave
 from planner.engine.vmware.existing_vms import ExistingVms, existing_vms
 from planner.models import ConvertedMove, Plan as PlanRow
+from planner.models.plans import IS_UNCONVERTED
 from planner.services.former_moves.schedule import THURSDAY
 from planner.services.former_moves.settings import USUAL, WaveSettings, wave_settings
 from planner.services.former_moves.waves import former_period, former_waves
@@ -41,7 +42,7 @@ def convert_former_moves(rows: QuerySet[PlanRow]) -> None:
 
     A damaged plan is logged, because it must not keep the server from starting.
     """
-    for row in rows.filter(separate_move_until__gte=F("history_from"), converted_move=None):
+    for row in rows.filter(IS_UNCONVERTED):
         try:
             revision = row.revisions.get(number=row.separate_move_until)
             conversion = _convert(row, plan_with(revision.digests))

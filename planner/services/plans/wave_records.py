@@ -4,26 +4,24 @@ from collections.abc import Collection
 from itertools import pairwise
 
 from django.db import transaction
-from django.db.models import F, Q, QuerySet
+from django.db.models import QuerySet
 
 from planner.engine.change_plan.new_cluster.fixed_waves import (
-    WAVE_IN_STEP_KEY,
     vm_renamer,
     vms_by_wave,
     wave_in_key,
     waves_in_keys,
 )
 from planner.engine.change_plan.new_cluster.moved_vms import with_vms_kept
-from planner.engine.change_plan.new_cluster.wave_names import MIGRATION_STEP
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.formatting import join_names
 from planner.engine.core.workload.vm_origins import with_vm_edits_recorded
 from planner.models import Plan as PlanRow, StepRecord, User
+from planner.models.build_records import IS_FOR_WAVE
+from planner.models.plans import IS_UNCONVERTED
 from planner.services.build.build_records import is_for_other_vms, records_of, vms_of_step
 from planner.services.plans.revisions import plan_as_of
 from planner.services.teams import audit
-
-IS_FOR_WAVE = Q(key__contains=WAVE_IN_STEP_KEY) | Q(key__startswith=MIGRATION_STEP)
 
 
 def _records(row: PlanRow) -> QuerySet[StepRecord]:
@@ -102,12 +100,10 @@ def add_moved_vms(*, row: PlanRow, wave: str, vms: Collection[str], by: User) ->
     audit.record(team=row.team, kind="evidence.corrected", text=text, by=by, plan=row)
 
 
-def fill_earlier_records() -> None:
+def fill_earlier_records(unfilled: QuerySet[StepRecord]) -> None:
     """Store the VMs of the waves that version 1.9.0 or earlier recorded without them."""
-    unfilled = StepRecord.objects.filter(IS_FOR_WAVE, vms__isnull=True)
     rows = PlanRow.objects.filter(pk__in=unfilled.values("plan"))
-    is_too_damaged_to_convert = Q(separate_move_until__gte=F("history_from"), converted_move=None)
-    for row in rows.exclude(is_too_damaged_to_convert):
+    for row in rows.exclude(IS_UNCONVERTED):  # Those are too damaged to be read.
         with transaction.atomic():
             _fill_records(row, list(unfilled.filter(plan=row)))
 

@@ -10,7 +10,7 @@ from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.states import old_cluster
 from planner.engine.change_plan.new_cluster.successors import vm_successors
 from planner.engine.change_plan.new_cluster.volumes import ReusedVolumes, reused_volumes
-from planner.engine.change_plan.new_cluster.wave_names import MIGRATION_STEP, PILOT, PILOT_STEP
+from planner.engine.change_plan.new_cluster.wave_names import PILOT, PILOT_STEP
 from planner.engine.change_plan.new_cluster.waves import migration_waves
 from planner.engine.change_plan.starting_point import starting_point
 from planner.engine.core.caching import once_per_plan
@@ -19,10 +19,9 @@ from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import without_baseline
 from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.step_keys import MIGRATION_STEP, WAVE_IN_STEP_KEY
 from planner.engine.schema import Application, FixedWave, OwnWork
 from planner.engine.vm_moves.choices import choices_of, wave_method
-
-WAVE_IN_STEP_KEY = f":{MoveVms.kind}."
 
 
 def waves_in_keys(keys: Iterable[str | None]) -> set[str]:

@@ -4,7 +4,7 @@ import datetime
 from dataclasses import dataclass
 
 from planner.engine.change_plan.new_cluster.wave_members import WaveMember
-from planner.engine.change_plan.new_cluster.wave_names import MIGRATION_STEP, PILOT, PILOT_STEP
+from planner.engine.change_plan.new_cluster.wave_names import PILOT, PILOT_STEP
 from planner.engine.change_plan.new_cluster.wave_timing import (
     WAVE_MINUTES,
     StopCause,
@@ -13,6 +13,7 @@ from planner.engine.change_plan.new_cluster.wave_timing import (
     work_minutes,
 )
 from planner.engine.change_plan.work import VolumeChange, Work
+from planner.engine.core.step_keys import MIGRATION_STEP, MOVE_VMS
 from planner.engine.core.text.formatting import and_list, join_names
 from planner.engine.schema.migration import Method
 from planner.engine.vm_moves.methods import METHODS
@@ -26,7 +27,7 @@ class MoveVms(Work):
     ``room_gib`` is the new cluster's free memory afterward, with its tolerated failures and growth.
     """
 
-    kind = "move_vms"
+    kind = MOVE_VMS
     name: str
     gb_per_hour: int
     vms: tuple[str, ...] = ()

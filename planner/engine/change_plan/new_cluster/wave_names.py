@@ -3,9 +3,10 @@
 from collections.abc import Collection, Iterator
 from itertools import count
 
+from planner.engine.core.step_keys import MIGRATION_STEP
+
 PILOT = "pilot"
 WAVE = "wave"  # The other waves of a migration are "wave-2", "wave-3" and so on.
-MIGRATION_STEP = "migrate:"
 PILOT_STEP = f"{MIGRATION_STEP}the pilot"
 
 

@@ -1,0 +1,5 @@
+"""Defines the parts of a step's key that mark it as belonging to a wave."""
+
+MIGRATION_STEP = "migrate:"
+MOVE_VMS = "move_vms"  # the kind of the task that moves a wave
+WAVE_IN_STEP_KEY = f":{MOVE_VMS}."
