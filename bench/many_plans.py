@@ -16,6 +16,8 @@ from dataclasses import replace
 from statistics import median
 from typing import Any
 
+from django.db.models import QuerySet
+
 from bench.memory import in_memory
 from tests.support.large_plans import plan_of
 
@@ -60,7 +62,7 @@ def fill(template: Any) -> None:
     Project.objects.bulk_update(projects, ["first_plan"], batch_size=500)
     for model in (Revision, Node, SearchTerm):
         rows = list(model.objects.filter(plan=template))
-        model.objects.bulk_create(
+        QuerySet(model).bulk_create(
             [copy_row(row, plan=plan) for plan in plans for row in rows], batch_size=5000
         )
 

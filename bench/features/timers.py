@@ -19,6 +19,7 @@ from planner.services.accounts.api_tokens import create_token
 from planner.services.background.jobs import register_worker
 from planner.services.background.worker import Worker, run_batch
 from planner.web.parts.navigation import areas_of
+from tests.support.commands import ROOT
 
 QUOTE_ROWS = 500
 Times = tuple[float, float]  # of the first call after a save, and of a repeated one
@@ -109,9 +110,9 @@ class Timers:
 
     def _run(self, name: str, arguments: str) -> Times:
         command = [sys.executable, "-m", "planner.cli", name, *arguments.split()]
-
+        environment = os.environ | {"PYTHONPATH": str(ROOT)}
         run = partial(subprocess.run, cwd=self.job.folder, capture_output=True, check=True)
-        took = cpu_ms(partial(run, command))
+        took = cpu_ms(partial(run, command, env=environment))
         return took, took
 
     def _call(self, call: Callable[..., object]) -> Times:
