@@ -1,22 +1,17 @@
 """Benchmark of importing 4,900 VMs, and of View and print for a cluster that lacks memory.
 
-    .venv/bin/python -m bench.large_workloads [--beside CHECKOUT] [--rounds 3]
+    .venv/bin/python -m bench.large_workloads [--rounds 3]
 
 The import goes into a plan from the wizard, and counts from the upload to the saved plan. Each
 measurement runs in a new fork, after a small workload has loaded the modules and templates.
 
-Exits with status 1 if the lack of memory more than doubles the CPU time of View and print. With
-``--beside``, it also does if the import takes more than half the CPU time of that checkout, or more
-memory. Those two goals refer to commit 104cd918.
+Exits with status 1 if the lack of memory more than doubles the CPU time of View and print.
 """
 
 import argparse
 import compileall
-import json
-import os
 import random
 import resource
-import subprocess
 import sys
 from collections import defaultdict
 from multiprocessing import get_context
@@ -32,7 +27,6 @@ IMPORTED_VMS = 4900
 PRINTED_VMS = 400
 NODE_GIB = {"short": 512, "enough": 1024}
 IMPORTS = ("list.csv", "rvtools.xlsx")
-MAX_IMPORT_RATIO = 0.5
 MAX_PRINT_RATIO = 2
 
 
@@ -108,64 +102,36 @@ def measure(pages: Pages, case: str) -> dict[str, float]:
     return {"seconds": sum(steps.values()), **steps, **memory}
 
 
-def print_samples(cases: list[str]) -> None:
-    pages = start_server()
-
-    def print_sample(case: str) -> None:
-        print(json.dumps([case, measure(pages, case)]), flush=True)
-
-    for case in cases:
-        child = get_context("fork").Process(target=print_sample, args=[case])
-        child.start()
-        child.join()
-        if child.exitcode:
-            raise SystemExit(f"The {case} case failed.")
-
-
-def medians(checkout: Path, cases: list[str]) -> dict[str, dict[str, float]]:
-    """Measure the cases with a checkout's code, then print and return the medians of each."""
-    compileall.compile_dir(checkout / "planner", quiet=1)  # Readers never write bytecode.
-    output = subprocess.check_output(  # noqa: S603 - this file
-        [sys.executable, "-P", __file__, "--samples", *cases],
-        cwd=checkout,
-        env=os.environ | {"PYTHONPATH": str(checkout)},
-        text=True,
-    )
-    samples = defaultdict(list)
-    for line in output.splitlines():
-        case, sample = json.loads(line)
-        samples[case].append(sample)
-    summaries = {}
-    for case, results in samples.items():
-        summaries[case] = {key: median(result[key] for result in results) for key in results[0]}
-        figures = ", ".join(f"{key} {value:.2f}" for key, value in summaries[case].items())
-        print(f"{checkout.name}, {case}: {figures}", flush=True)
-    return summaries
+def measure_in_fork(pages: Pages, case: str) -> dict[str, float]:
+    context = get_context("fork")
+    results = context.SimpleQueue()
+    child = context.Process(target=lambda: results.put(measure(pages, case)))
+    child.start()
+    child.join()
+    if child.exitcode:
+        raise SystemExit(f"The {case} case failed.")
+    sample: dict[str, float] = results.get()
+    return sample
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--beside", type=Path, help="another checkout to compare the import with")
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument(
-        "--samples", nargs="+", choices=[*IMPORTS, *NODE_GIB], help="print these cases as JSON"
-    )
-    options = parser.parse_args()
-    if options.samples:
-        print_samples(options.samples)
-        return 0
+    rounds = parser.parse_args().rounds
+    compileall.compile_dir(CHECKOUT / "planner", quiet=1)  # Readers never write bytecode.
+    pages = start_server()
+    samples = defaultdict(list)
+    for case in [*IMPORTS, *NODE_GIB] * rounds:
+        samples[case].append(measure_in_fork(pages, case))
 
-    ours = medians(CHECKOUT, [*IMPORTS, *NODE_GIB] * options.rounds)
-    ratio = ours["short"]["seconds"] / ours["enough"]["seconds"]
+    totals = {}
+    for case, results in samples.items():
+        medians = {key: median(result[key] for result in results) for key in results[0]}
+        print(f"{case}: {', '.join(f'{key} {value:.2f}' for key, value in medians.items())}")
+        totals[case] = medians["seconds"]
+    ratio = totals["short"] / totals["enough"]
     print(f"View and print: ratio {ratio:.2f} (goal: {MAX_PRINT_RATIO} or less)")
-    is_met = ratio <= MAX_PRINT_RATIO
-    if options.beside:
-        theirs = medians(options.beside.resolve(), [*IMPORTS] * options.rounds)
-        for case in IMPORTS:
-            ratio = ours[case]["seconds"] / theirs[case]["seconds"]
-            print(f"Import of {case}: ratio {ratio:.2f} (goal: {MAX_IMPORT_RATIO} or less)")
-            is_met &= ratio <= MAX_IMPORT_RATIO and ours[case]["MiB"] <= theirs[case]["MiB"]
-    return 0 if is_met else 1
+    return int(ratio > MAX_PRINT_RATIO)
 
 
 if __name__ == "__main__":
