@@ -78,7 +78,6 @@ def test_cluster_is_not_created_with_another_server_that_has_vms(delivered):
         assert_refused(cluster.start(script, "HV01"), "HV02 still has VMs")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("first_count", [1, pytest.param(2, marks=pytest.mark.very_slow)])
 def test_kit_builds_the_first_nodes_and_includes_a_host_once_it_has_joined(delivered, first_count):
     plan = one_kept_host(**SITE, nodes=first_count + 1)

@@ -37,7 +37,6 @@ SITES = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("site", list(SITES) if EXHAUSTIVE else list(SITES)[:1])
 def test_printed_commands_turn_the_hosts_into_the_planned_cluster(delivered, site):
     plan = one_kept_host(**SITES[site])

@@ -185,6 +185,7 @@ def test_address_script_warns_before_cutting_off_connection(delivered):
     assert (remote["said"], remote["changes"]) == ([warning], 0)
 
 
+@pytest.mark.everyday
 def test_virtual_switch_and_ip_scripts_warn_which_ip_addresses_will_lose_connectivity(delivered):
     cluster = delivered(small(KITS["iscsi"](), nodes=1))
     cluster.build(until="Create-virtual-switches.ps1")
