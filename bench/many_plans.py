@@ -62,7 +62,7 @@ def fill(template: Any) -> None:
     Project.objects.bulk_update(projects, ["first_plan"], batch_size=500)
     for model in (Revision, Node, SearchTerm):
         rows = list(model.objects.filter(plan=template))
-        QuerySet(model).bulk_create(
+        QuerySet(model).bulk_create(  # The manager of the hardware rows refuses this.
             [copy_row(row, plan=plan) for plan in plans for row in rows], batch_size=5000
         )
 

@@ -103,7 +103,7 @@ def add_moved_vms(*, row: PlanRow, wave: str, vms: Collection[str], by: User) ->
 def fill_earlier_records(unfilled: QuerySet[StepRecord]) -> None:
     """Store the VMs of the waves that version 1.9.0 or earlier recorded without them."""
     rows = PlanRow.objects.filter(pk__in=unfilled.values("plan"))
-    for row in rows.exclude(IS_UNCONVERTED):  # Those are too damaged to be read.
+    for row in rows.exclude(IS_UNCONVERTED):  # Only a damaged plan is still unconverted.
         with transaction.atomic():
             _fill_records(row, list(unfilled.filter(plan=row)))
 
