@@ -41,7 +41,7 @@ def plan_file(plan: Plan) -> Iterator[str]:
 
 def edits(plan: Plan) -> Iterator[str]:
     """Yield the plan after every step in a series of edits, made in a grid and in the wizard."""
-    from tests.designer.test_any_edit import ACTIONS  # It imports models, so Django must be set up.
+    from tests.designer.actions import ACTIONS
 
     if not plan.vms:
         return

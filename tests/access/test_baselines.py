@@ -29,7 +29,7 @@ from planner.services.plans.undo import restore_plan, restore_revision, undo_sav
 from tests.support.pages import markup
 from tests.support.projects import a_running_project, reloaded, save, with_node
 from tests.support.running import running_cluster
-from tests.web.teams.test_templates import keep
+from tests.web.teams.forms import keep
 
 SECRET = "Zebrafinch"
 

@@ -32,7 +32,7 @@ from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan, visible_releases
 from planner.services.teams.audit_verification import first_broken_revision
-from tests.access.test_client_isolation import as_archive
+from tests.access.former_client import as_archive
 from tests.support.pages import form_data, markup
 from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
 from tests.web.design.pages import open_step

@@ -23,10 +23,10 @@ from planner.services.plans.split import split_plan
 from planner.services.workload import moves
 from planner.services.workload.import_vms import imported_vms
 from planner.web.parts.plan_access import may_see_revision
-from tests.services.test_validation_files import DATA, REPORT
 from tests.support.cluster_reports import report_bytes
+from tests.support.validation_reports import DATA, REPORT
 from tests.support.vm_imports import add_export
-from tests.web.build.test_steps import NODE, PLAN, a_line, a_record, a_step, upload
+from tests.web.build.logs import NODE, PLAN, a_line, a_record, a_step, upload
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cluster_reports_here")]
 

@@ -12,7 +12,7 @@ from planner.services.offers.options import first_option
 from planner.services.offers.storing import create_offer, current_offer
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.saving import create_plan
-from tests.access.test_client_isolation import (
+from tests.access.former_client import (
     GLOBEX,
     all_that_a_guest_reads,
     as_document,

@@ -22,8 +22,8 @@ from planner.services.projects.stages import enter_stage
 from tests.agreement.documents import rows
 from tests.agreement.phrases import number, plain
 from tests.change_plan.replacements import ANSWERS
-from tests.change_plan.test_replication import replaced
-from tests.documents.proposal.test_promises import text_of
+from tests.change_plan.replicas import replaced
+from tests.documents.proposal.texts import text_of
 from tests.support.jobs import client_link, complete_steps, open_link, open_page
 from tests.support.kept_hosts import three_esxi_hosts
 from tests.support.orders import Order

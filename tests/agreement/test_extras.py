@@ -18,16 +18,16 @@ from planner.web.design.workload.workload import Row
 from tests.agreement import documents, pages
 from tests.agreement.extras import VMS, Job, design, extras, kind_of, stored, terabytes
 from tests.agreement.phrases import number, plain
-from tests.documents.proposal.test_promises import text_of
-from tests.documents.proposal.test_stated_assumptions import REDUNDANCY, on_client_switches
+from tests.documents.proposal.jobs import REDUNDANCY, on_client_switches
+from tests.documents.proposal.texts import text_of
 from tests.support.details import second_cluster
 from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
 from tests.support.quotes import Review
 from tests.support.requests import SECOND_SITE, with_backup, with_origins, with_second_site
 from tests.web.design.pages import Page, open_step
-from tests.web.design.wizard.test_whole_request import backup_of
-from tests.web.plans.test_next_client import copy_of, from_template
+from tests.web.design.workload.importing import backup_of
+from tests.web.plans.copying import copy_of, from_template
 
 pytestmark = [
     pytest.mark.django_db,

@@ -17,7 +17,7 @@ from planner.services.plans.saving import create_plan
 from tests.agreement import documents
 from tests.agreement.jobs import KINDS, a_job, a_job_with_kept_hosts
 from tests.agreement.phrases import days, html, plain, text_of
-from tests.documents.chapters.work.test_installers import added_node, designed
+from tests.documents.chapters.work.sold_work import added_node, designed
 from tests.documents.corpus import texts_of
 from tests.documents.replacements import SOUND
 from tests.support.orders import WEEK, Order

@@ -26,7 +26,7 @@ from tests.support.projects import reloaded, save
 from tests.support.purchases import answered
 from tests.support.requests import SECOND_SITE
 from tests.web.design.pages import Page
-from tests.web.plans.test_next_client import copy_of
+from tests.web.plans.copying import copy_of
 
 pytestmark = [
     pytest.mark.django_db,

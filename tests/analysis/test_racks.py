@@ -7,7 +7,7 @@ import pytest
 from planner.engine.analysis.connections.racks import Load, racks, units_text
 from planner.engine.diagrams.rack import rack_diagrams
 from planner.engine.schema import Storage
-from tests.diagrams.test_diagrams import HOSTILE, LONG, PLANS, overlapping
+from tests.diagrams.crowded_plans import HOSTILE, LONG, PLANS, overlapping
 from tests.support.builders import a_node, a_plan, a_switch, an_array
 
 

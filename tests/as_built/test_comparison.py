@@ -9,6 +9,7 @@ from planner.engine.as_built import OtherClusterError, compare_with_cluster, tak
 from planner.engine.core.plan import at_least
 from planner.engine.importers.cluster_report import new_plan, read_cluster_report
 from planner.engine.plan_json import dumps, loads
+from tests.as_built.drift import half_of_the_memory, more_processors, without_witness
 from tests.designs import DESIGNS
 from tests.designs.windows_2019 import set_with_iscsi
 from tests.designs.windows_2025 import converged_direct_2025
@@ -41,16 +42,8 @@ def test_plan_created_from_cluster_report_matches_cluster(name):
     assert compare_with_cluster(made, report).deviations == ()
 
 
-def without_witness(report):
-    report["cluster"]["Get-ClusterQuorum"]["QuorumResource"] = None
-
-
 def without_vote(report):
     report["cluster"]["Get-ClusterNode"][0]["NodeWeight"] = 0
-
-
-def half_of_the_memory(report):
-    del report["nodes"][1]["Win32_PhysicalMemory"][2:]
 
 
 def without_mpio(report):
@@ -77,10 +70,6 @@ def missing_nic(report):
 
 def missing_switch(report):
     report["nodes"][1]["Get-VMSwitch"].pop()
-
-
-def more_processors(report):
-    report["nodes"][0]["Get-VM"][0]["ProcessorCount"] += 1
 
 
 def local_disk(report):

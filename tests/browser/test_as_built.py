@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from planner.services.plans.saving import create_plan
-from tests.as_built.test_comparison import more_processors, without_witness
+from tests.as_built.drift import more_processors, without_witness
 from tests.browser.conftest import barriers, sign_in
 from tests.designs.windows_2019 import set_with_iscsi
 from tests.support.cluster_reports import report_of

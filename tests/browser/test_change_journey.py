@@ -10,12 +10,12 @@ from planner.engine.change_plan import change_plan
 from planner.models import Plan as PlanRow
 from planner.services.plans.today import create_project
 from tests.browser.conftest import barriers, in_both_modes, sign_in
-from tests.browser.test_client_cluster import enter_addresses, enter_ports, enter_servers, fill
+from tests.browser.entering import enter_addresses, enter_ports, enter_servers, fill
 from tests.browser.walk import choose, go_to_step, next_button, open_stage, press
 from tests.support.cluster_reports import report_bytes
 from tests.support.running import running_cluster
 from tests.support.stored import now
-from tests.web.design.wizard import test_running_cluster as changes
+from tests.web.design.running_clusters import with_blocker, with_downtime
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
@@ -170,7 +170,7 @@ def test_selecting_a_task_draws_it(page, alice, team):
 def test_pages_of_a_running_cluster_are_accessible(page, alice, team):
     start(page, alice)
     assert barriers(page) == {}
-    for plan in (running_cluster(), changes.with_blocker(), changes.with_downtime()):
+    for plan in (running_cluster(), with_blocker(), with_downtime()):
         open_result(page, alice, team, plan)
         assert barriers(page) == {}, page.title()
     press(page, page.locator("#stop-nodes"))

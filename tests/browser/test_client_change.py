@@ -3,22 +3,10 @@
 import pytest
 from playwright.sync_api import expect
 
-from planner.engine.schema import Client
-from tests.browser.conftest import barriers, find_message, sign_in
-from tests.support.projects import a_bare_project
+from tests.browser.conftest import barriers, find_message
+from tests.browser.entering import ask
 
 pytestmark = pytest.mark.browser
-
-
-def ask(page, team, alice):
-    row = a_bare_project(team, alice, client=Client(name="Nordsee Logistics"))["A"]
-    sign_in(page, alice.email)
-    page.goto(f"/plans/{row.code}/wizard/project/")
-    name = page.locator('input[value="Nordsee Logistics"]')
-    name.fill("Nordsee Logistik AG")
-    name.press("Enter")
-    expect(page.locator("#client-question")).to_be_focused()
-    return row
 
 
 def test_client_rename_can_be_confirmed_by_keyboard(page, team, alice):

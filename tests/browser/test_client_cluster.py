@@ -6,66 +6,19 @@ from playwright.sync_api import expect
 from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import in_both_modes, sign_in
-from tests.browser.walk import change_rows, choose, go_to_step, press
+from tests.browser.entering import (
+    enter_addresses,
+    enter_ports,
+    enter_servers,
+    fill,
+    update,
+)
+from tests.browser.walk import choose, go_to_step
 from tests.web.design.designs import differences, vm_cells
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
 DESIGN = "1-unlike-servers"
-TRAFFIC = ("Management", "VMs", "Heartbeat", "Live migration", "iSCSI")
-PORTS = (*[("Management", "VMs")] * 2, ("Heartbeat",), ("Live migration",), *[("iSCSI",)] * 2)
-
-
-def fill(page, values):
-    for label, value in values.items():
-        page.get_by_label(label).and_(page.locator("input:visible")).fill(value)
-
-
-def enter_servers(page, first_memory, second_memory):
-    change_rows(page, "Add a different server")
-    columns = ("quantity", "model", "processor", "sockets", "cores", "memory")
-    for row, memory in ((1, first_memory), (2, second_memory)):
-        values = zip(columns, ("1", "Fabrikam R2", "Intel", "2", "16", memory), strict=True)
-        fill(page, {f"Server {row} {column}": value for column, value in values})
-
-
-def update(page):
-    """Select Check, which is shown only without JavaScript."""
-    if (button := page.get_by_role("button", name="Check", exact=True)).is_visible():
-        press(page, button)
-
-
-def enter_ports(page):
-    fill(
-        page,
-        {
-            "Card 1 name": "Onboard",
-            "Card 1 ports": "4",
-            "Card 1 Gbit/s": "1",
-            "Card 2 Gbit/s": "10",
-        },
-    )
-    update(page)
-    expect(page.get_by_role("rowheader", name="NIC6")).to_contain_text("10G")
-    for number, carried in enumerate(PORTS, 1):
-        for traffic in TRAFFIC:
-            box = page.get_by_role("checkbox", name=f"NIC{number}: {traffic}")
-            if box.is_checked() != (traffic in carried):
-                box.press("Space")
-    choose(page, "Switches", "One")
-
-
-def enter_addresses(page):
-    fill(
-        page,
-        {
-            "Cluster name": "HD-CLUSTER",
-            "Node names": "HD-HV1",
-            "LAN subnet": "192.168.10.0/24",
-            "Active Directory domain": "harbor.example",
-            "DNS servers": "192.168.10.5, 192.168.10.6",
-        },
-    )
 
 
 @in_both_modes

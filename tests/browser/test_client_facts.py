@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from clusterwright import quick_start
 from planner.services.plans.today import create_project
 from tests.browser.conftest import barriers
-from tests.browser.test_wizard import open_step, with_script, without_script
+from tests.browser.entering import open_step, with_script, without_script
 from tests.browser.walk import change_rows, choose
 from tests.support.running import running_cluster
 

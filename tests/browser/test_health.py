@@ -8,7 +8,7 @@ from planner.services.plans.today import create_project
 from tests.browser.conftest import barriers, sign_in
 from tests.browser.walk import press
 from tests.support.faults import WITNESS, cluster_with
-from tests.web.design.result.test_health import reported
+from tests.web.design.running_clusters import reported
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 

@@ -12,7 +12,7 @@ import pytest
 from planner import __version__
 from planner.paths import ROOT
 from tests.browser.walk import download_button, go_to_step
-from tests.project.test_serve import wait_until
+from tests.project.scripts import wait_until
 from tests.support.service import command_of, find_descendants, free_port
 from tests.support.temporary_server import START_S, set_up, wait_for, wait_until_open
 

@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from planner.engine.designer.quick_start import quick_start
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers
-from tests.browser.test_wizard import open_step
+from tests.browser.entering import open_step
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 

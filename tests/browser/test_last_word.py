@@ -14,6 +14,7 @@ from planner.engine.recommendation import recommend
 from planner.services.background import worker
 from planner.services.plans.today import create_project
 from tests.browser.conftest import sign_in
+from tests.browser.entering import enter, use
 from tests.browser.walk import tab_to
 from tests.support.builders import example
 
@@ -23,19 +24,6 @@ OWN_TASK = "Call the practice manager"
 OWN_STEP = "Sign the visitor log"
 OPENING = "Thank you for showing us your server room."
 TASKS = ("Upgrade NW-WEST", OWN_TASK, "Upgrade NW-HV1")
-
-
-def use(page, role, name):
-    tab_to(page, page.get_by_role(role, name=name))
-    with page.expect_navigation():
-        page.keyboard.press("Enter")
-    assert not page.title().startswith("Error"), page.get_by_role("main").inner_text()
-
-
-def enter(page, field, text):
-    tab_to(page, page.get_by_label(field) if isinstance(field, str) else field)
-    page.keyboard.press("Control+A")
-    page.keyboard.type(text)
 
 
 def tick(page, label):

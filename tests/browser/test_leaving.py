@@ -11,7 +11,7 @@ from planner.engine.schema import MaintenanceWindow
 from planner.models import Plan as PlanRow, StepRecord
 from planner.services.plans.saving import create_plan, save_plan
 from tests.browser.conftest import sign_in
-from tests.browser.test_client_change import ask
+from tests.browser.entering import ask
 from tests.browser.walk import press
 from tests.support.kept_hosts import one_kept_host
 from tests.support.released_proposals import release_offer

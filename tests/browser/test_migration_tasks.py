@@ -6,11 +6,10 @@ from playwright.sync_api import expect
 
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, sign_in
-from tests.browser.test_last_word import enter, use
+from tests.browser.entering import enter, use
 from tests.browser.walk import tab_to
 from tests.change_plan.replacements import waves_of
-from tests.web.design.tasks.test_migration_tasks import migration
-from tests.web.design.tasks.test_task_editing import stored
+from tests.web.design.tasks.editing import migration, stored
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 

@@ -17,7 +17,7 @@ from tests.support.builders import EXAMPLES, example
 from tests.support.jobs import complete_steps, job_at
 from tests.support.orders import Order
 from tests.support.projects import reloaded
-from tests.web.proposal.prices.test_quote import QUOTE
+from tests.web.proposal.prices.costs import QUOTE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 

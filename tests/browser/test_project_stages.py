@@ -19,7 +19,7 @@ from tests.browser.consultant import (
     two_options,
 )
 from tests.browser.walk import open_stage, press
-from tests.services.test_validation_files import DATA
+from tests.support.validation_reports import DATA
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 

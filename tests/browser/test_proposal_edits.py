@@ -12,18 +12,18 @@ from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, sign_in
 from tests.browser.walk import press
 from tests.documents.proposal.reading import Html, plain, word_text
-from tests.documents.proposal.test_migration_tasks import moving
+from tests.documents.proposal.scheduled_work import moving
 from tests.support.projects import save
-from tests.web.proposal.test_own_words import stored
-from tests.web.proposal.test_passages import (
+from tests.web.proposal.changes import create, draft_of, edit
+from tests.web.proposal.passages import (
     HOLIDAYS,
     SERVERS,
     WORK,
     select,
+    stored,
     submit,
     with_more_memory,
 )
-from tests.web.proposal.test_running_cluster import create, draft_of, edit
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 

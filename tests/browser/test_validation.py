@@ -8,8 +8,8 @@ from playwright.sync_api import expect
 from planner.services.plans.saving import create_plan
 from tests.browser.conftest import barriers, sign_in
 from tests.browser.walk import open_stage, press
-from tests.services.test_validation_files import DATA
 from tests.support.builders import a_node, a_plan
+from tests.support.validation_reports import DATA
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 

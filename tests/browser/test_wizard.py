@@ -12,14 +12,13 @@ from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.web.parts.wizard_steps.steps import LAST, STEPS, WITH_QUESTIONS
 from tests.browser.conftest import barriers, find_message, sign_in
+from tests.browser.entering import open_step, with_script, without_script
 from tests.browser.walk import choose, download_button, go_to_step, next_button, press
 from tests.support.builders import example
 from tests.web.design.pages import step_after
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 
-with_script = pytest.mark.parametrize("page", ["script"], indirect=True)
-without_script = pytest.mark.parametrize("page", ["no script"], indirect=True)
 MAX_TABS = 60
 # axe does not report these, although a label then names the wrong field.
 REPEATED_IDS = """() => Array.from(document.querySelectorAll("[id]"), (each) => each.id)
@@ -29,10 +28,6 @@ REPEATED_IDS = """() => Array.from(document.querySelectorAll("[id]"), (each) => 
 @pytest.fixture
 def row(alice, team):
     return create_plan(team=team, plan=derive(default_answers()), by=alice)
-
-
-def open_step(page, row, slug):
-    sign_in(page, "alice@example.org", reverse("plan-wizard", args=[row.code, slug]))
 
 
 def drawing(page):

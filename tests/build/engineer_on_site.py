@@ -11,9 +11,9 @@ from planner.engine.documents.change_chapters.folding.values_file import PATH
 from planner.engine.documents.change_steps import task_steps, way_back_steps
 from planner.engine.documents.content.steps import Checklist, Commands, prose
 from tests.build.hardware import server
+from tests.build.printed_build import ANSWERS, Engineer
 from tests.build.server_room import Site, cables_of
 from tests.build.simulated_cluster import lun
-from tests.build.test_printed_build import ANSWERS, Engineer
 from tests.support.blanks import all_blank_values
 from tests.support.folded import printed_for
 

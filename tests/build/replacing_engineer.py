@@ -10,9 +10,9 @@ from planner.engine.documents.build_steps.workload.vm_data import TEST_VM
 from planner.engine.documents.content.steps import Commands, prose
 from tests.build.engineer_on_site import EngineerOnSite
 from tests.build.hardware import server
+from tests.build.printed_build import Engineer
 from tests.build.server_room import cables_of
 from tests.build.simulated_cluster import DOMAIN_CONTROLLER, lun
-from tests.build.test_printed_build import Engineer
 from tests.documents.build_steps.commands import commands_of
 from tests.support.blanks import all_blank_values
 

@@ -11,9 +11,9 @@ from planner.engine.documents.build_steps.workload.vm_data import TEST_VM
 from planner.engine.documents.chapters.work.repeated_hosts import repeated_steps
 from tests.build.engineer_on_site import CommandError
 from tests.build.hardware import server
+from tests.build.printed_build import ANSWERS, Engineer, texts
 from tests.build.replacing_engineer import MIGRATION_ANSWERS
 from tests.build.simulated_cluster import DOMAIN_CONTROLLER
-from tests.build.test_printed_build import ANSWERS, Engineer, texts
 
 
 class ReusingEngineer(Engineer):

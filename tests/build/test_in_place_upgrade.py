@@ -4,8 +4,8 @@ import pytest
 
 from planner.engine.change_plan import change_plan
 from tests.build.engineer_on_site import CommandError, EngineerOnSite
-from tests.build.test_printed_change import FEW_VMS
-from tests.change_plan.test_upgrade_methods import upgrade
+from tests.build.printed_build import FEW_VMS
+from tests.change_plan.running_clusters import upgrade
 from tests.documents.change_steps.changes import SERVER, pool, sound
 
 

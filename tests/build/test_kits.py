@@ -4,8 +4,6 @@ import re
 
 import pytest
 
-from planner.engine.as_built import compare_with_cluster
-from planner.engine.core.plan import at_least
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_progress import step_progress
 from planner.engine.documents.build_steps.script_files import BUILD_NODE
@@ -13,6 +11,7 @@ from planner.engine.documents.content.document_info import Attempt
 from planner.engine.importers.build_record import read_record
 from tests.build.kits import ANSWERS, KITS, small, with_fewer_copies
 from tests.build.planned import planned
+from tests.build.printed_build import left_the_plan
 from tests.designs import DESIGNS
 from tests.designs.answered import ANSWERED, answered
 from tests.documents.build_steps.plans import of_version
@@ -34,17 +33,6 @@ SIMILAR = {
 SKIPPED = NOT_SIMULATED if EXHAUSTIVE else NOT_SIMULATED | SIMILAR
 SIMILAR_ANSWERS = {"1-unlike-servers", "2-back-to-back", "8-intel-and-amd"}
 FULL_SIZE = "file_server_2012r2"  # always built with all VMs, so that they outnumber the nodes
-
-
-def left_the_plan(cluster):
-    """Return the messages that describe how the simulated cluster differs from its plan.
-
-    Return an empty list if the cluster is older than Windows Server 2012 R2.
-    """
-    if not at_least(cluster.plan.oldest_version, "2012r2"):
-        return []
-    found = compare_with_cluster(cluster.plan, cluster.report())
-    return [each.text for each in (*found.deviations, *found.found, *found.not_read)]
 
 
 def recorded(cluster):

@@ -4,7 +4,7 @@ import pytest
 
 from planner.engine.designer.quick_start import quick_start
 from tests.build.kits import ANSWERS
-from tests.build.test_kits import left_the_plan
+from tests.build.printed_build import left_the_plan
 
 
 @pytest.mark.very_slow

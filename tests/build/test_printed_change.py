@@ -9,12 +9,10 @@ from planner.engine.core.paths import map_parts, with_value
 from planner.engine.core.running.baseline import start_change, with_baseline
 from tests.build.engineer_on_site import CommandError, EngineerOnSite, OutageError, as_new
 from tests.build.planned import planned
+from tests.build.printed_build import FEW_VMS, left_the_plan
 from tests.build.server_room import Site
-from tests.build.test_kits import left_the_plan
 from tests.documents.change_steps.changes import change, sound
 from tests.support.running import running_cluster
-
-FEW_VMS = "4 x 2/8/120"
 
 
 @cache

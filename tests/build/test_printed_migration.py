@@ -11,9 +11,9 @@ from planner.engine.documents.build_steps.psd1 import Shown, write
 from planner.engine.documents.content.steps import Commands
 from tests.build.engineer_on_site import CommandError, as_new, filled_in
 from tests.build.hardware import server
+from tests.build.printed_build import Engineer
 from tests.build.replacing_engineer import MIGRATION_ANSWERS
 from tests.build.simulated_cluster import DOMAIN_CONTROLLER
-from tests.build.test_printed_build import Engineer
 from tests.documents.change_steps.changes import sound
 
 HOST = "SOLO"

@@ -10,9 +10,8 @@ from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.changes.planned_changes import add_node, replace_array
 from tests.build.engineer_on_site import CommandError, EngineerOnSite, as_new
 from tests.build.planned import planned
-from tests.change_plan.schedule.test_copy_time import batches_of, new_array
-from tests.change_plan.test_recommended_work import two_way_mirror
-from tests.change_plan.test_storage_moves import nested_pool, on_array, without_disks
+from tests.change_plan.schedule.dated_work import batches_of, new_array
+from tests.change_plan.storage_changes import nested_pool, on_array, two_way_mirror, without_disks
 
 
 def before_the_move(delivered, today):

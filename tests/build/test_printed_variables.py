@@ -7,7 +7,7 @@ import pytest
 from planner.engine.documents.content.steps import Commands
 from tests.build.engineer_on_site import CommandError, EngineerOnSite
 from tests.documents.change_steps.changes import change
-from tests.documents.chapters.work.test_folded_tasks import blocks_of
+from tests.documents.chapters.work.repeated_tasks import blocks_of
 
 
 def test_no_box_starts_without_its_values(delivered):

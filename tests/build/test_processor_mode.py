@@ -11,8 +11,8 @@ from planner.engine.documents.build_steps.psd1 import write
 from planner.engine.documents.build_steps.workload.vm_commands import configure_commands
 from planner.engine.documents.content.steps import Commands
 from tests.build.engineer_on_site import filled_in
+from tests.build.printed_build import Engineer
 from tests.build.reusing_engineer import ReusingEngineer
-from tests.build.test_printed_build import Engineer
 from tests.support.kept_hosts import one_kept_host
 
 NEW_GUESTS = {"Desk": "Windows 11", "App": "Windows Server 2025", "Web": "RHEL 9", "Sap": "SLES 16"}

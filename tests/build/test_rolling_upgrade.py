@@ -6,7 +6,7 @@ Reinstalling a node is reduced to the part that cannot be rebuilt: it loses its 
 import pytest
 
 from tests.build.kits import KITS, small
-from tests.build.test_printed_build import Engineer
+from tests.build.printed_build import Engineer
 from tests.documents.build_steps.plans import of_version, upgraded, with_tpm
 
 REINSTALL = "$Here.Certificates = @(); $Here.HasCertificateStore = $false"

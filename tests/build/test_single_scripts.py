@@ -13,8 +13,8 @@ from planner.engine.schema import RecoveryGroup
 from tests.build.kits import KITS, small
 from tests.build.planned import planned
 from tests.designs import DESIGNS
-from tests.documents.build_steps.test_scripts import scripts
-from tests.documents.build_steps.test_step_claims import with_dhcp
+from tests.documents.build_steps.plans import with_dhcp
+from tests.documents.build_steps.script_calls import scripts
 
 
 def test_iscsi_script_prompts_once_for_missing_target_name(delivered):

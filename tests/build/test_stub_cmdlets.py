@@ -9,7 +9,7 @@ from planner.engine.documents.build_steps.script_files import FOLDER
 from planner.engine.documents.wave_folder import wave_folder
 from tests.build.collect_signatures import FILE
 from tests.build.kits import KITS
-from tests.change_plan.new_cluster.test_move_defaults import new_servers
+from tests.change_plan.new_cluster.moves import new_servers
 from tests.documents.build_steps.commands import commands_of
 from tests.documents.replacements import replacement
 from tests.support.kept_hosts import one_kept_host

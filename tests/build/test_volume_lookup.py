@@ -5,7 +5,7 @@ import pytest
 from planner.engine.designer.changes.planned_changes import replace_array
 from tests.build.engineer_on_site import CommandError, EngineerOnSite, as_new
 from tests.build.planned import planned
-from tests.change_plan.test_storage_moves import on_array
+from tests.change_plan.storage_changes import on_array
 
 
 def rename_resource(engineer, name, new_name):

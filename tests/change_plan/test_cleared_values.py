@@ -6,13 +6,17 @@ import pytest
 
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
-from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.changes.planned_changes import replace_array, replace_servers
 from tests.change_plan.random_changes import random_change
-from tests.change_plan.test_connections import answered
-from tests.change_plan.test_tasks import more_memory, sound, today_with
+from tests.change_plan.running_clusters import (
+    answered,
+    more_memory,
+    sound,
+    today_with,
+    with_moved_array_cable,
+    with_unlike_node,
+)
 from tests.support.clusters import for_any_cluster, seeded
-from tests.support.edits import edited
 from tests.support.generated import count_cases
 
 pytestmark = pytest.mark.slow
@@ -29,17 +33,6 @@ ASSUMPTIONS = {
     "vms/*/disks/*/format": {"pass-through"},
     "vms/*/local_device": {"local-devices"},
 }
-
-
-def with_unlike_node(**processor):
-    today = with_value(sound().baseline, "nodes/*/processor/model", None)
-    if "model" in processor:
-        today = with_value(today, "nodes/*/processor/model", "Xeon Gold 6430")
-    return more_memory(start_change(edited(today, "nodes/HD-HV2/processor", **processor)))
-
-
-def with_moved_array_cable(plan):
-    return edited(plan, "storage/arrays/SAN01/ports/A0", switch="LAN-B", switch_port="40")
 
 
 def with_older_servers():

@@ -7,18 +7,20 @@ import pytest
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import change_part, with_value
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.changes.planned_changes import add_node, replace_array, replace_servers
 from planner.engine.documents.change_steps.procedures import procedure
+from tests.change_plan.running_clusters import (
+    answered,
+    kinds,
+    more_memory,
+    sound,
+    today_with,
+    work_of,
+)
 from tests.change_plan.second_opinion import objections
-from tests.change_plan.test_tasks import kinds, more_memory, sound, today_with, work_of
 from tests.documents.change_steps import changes
 from tests.support.clusters import any_cluster
 from tests.support.edits import edited
-
-
-def answered(plan, **answers):
-    return change_answers(plan, answers_of(plan).given(**answers))
 
 
 @pytest.mark.slow

@@ -4,7 +4,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.schedule.waits import planned_trials, planned_waits
 from planner.engine.designer.changes.planned_changes import replace_servers
 from planner.engine.documents.change_steps.procedures import procedure, rollback
-from tests.change_plan.test_tasks import kinds, pool, titles, work_of
+from tests.change_plan.running_clusters import kinds, pool, titles, work_of
 
 
 def test_servers_with_nested_volumes_are_replaced_one_at_a_time():

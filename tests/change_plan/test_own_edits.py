@@ -13,11 +13,11 @@ from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import with_renames_recorded
 from planner.engine.core.running.corrections import apply_corrections
-from planner.engine.designer.changes.planned_changes import add_node, replace_servers
+from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import OwnTask, TaskEdit
 from tests.change_plan.own_work import LARGE_NODE, SMALL_NODE, improved, with_work
-from tests.change_plan.test_tasks import more_memory, sound
+from tests.change_plan.running_clusters import more_memory, new_cluster, sound
 from tests.support.kept_hosts import fully_validated
 
 SWITCH, CABLES = "add_switch.new-switch-1", "cable_array.array-1.new-switch-1"
@@ -38,10 +38,6 @@ def edited(plan, key, **values):
 
 def warnings(plan):
     return change_overview(plan).as_json()["warnings"]
-
-
-def new_cluster():
-    return with_value(replace_servers(sound()), "nodes/*/processor/vendor", "amd")
 
 
 def test_keys_survive_renaming_an_existing_and_a_new_device():

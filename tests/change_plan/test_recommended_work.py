@@ -13,6 +13,7 @@ from planner.engine.recommendation import recommend
 from planner.engine.schema import Site
 from tests.change_plan.invariants import assert_sound
 from tests.change_plan.second_opinion import objections
+from tests.change_plan.storage_changes import two_way_mirror
 from tests.documents.change_steps.changes import pool, sound
 from tests.documents.change_steps.reading import actions, first_task, steps_of, text_of
 from tests.support.clusters import any_cluster
@@ -45,11 +46,6 @@ def fully_described(seed):
 
 def recommended(today):
     return start_change(recommend(today).plan)
-
-
-def two_way_mirror(vms="16 x 2/8/520"):
-    storage = "S2D, 4 x 3.84 TB NVMe, two-way mirror"
-    return sound(storage=storage, storage_cabling=None, witness="cloud", vms=vms)
 
 
 def other_domain(version="2022"):

@@ -18,7 +18,8 @@ from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import OwnWork, StepNote, Witness
 from planner.services.build.build_records import attempts, mark_tasks_complete, ticks_of
 from planner.services.plans.saving import create_plan
-from tests.documents.chapters.work.test_change_plan import text_of
+from tests.change_plan.running_clusters import more_memory_despite
+from tests.documents.chapters.work.reading import text_of
 from tests.support.faults import (
     DEAD_NIC,
     NO_STORAGE,
@@ -30,13 +31,9 @@ from tests.support.faults import (
 )
 
 
-def more_memory(*faults):
-    return with_value(start_change(cluster_with(*faults)), "nodes/*/memory_gib", 1024)
-
-
 @pytest.mark.parametrize("broken", [WITNESS, NO_STORAGE, DEAD_NIC, NODE_DOWN])
 def test_repair_precedes_the_tasks_of_a_healthy_cluster(broken):
-    change, healthy = change_plan(more_memory(broken)), change_plan(more_memory())
+    change, healthy = change_plan(more_memory_despite(broken)), change_plan(more_memory_despite())
 
     repair, _, *later = change.tasks
     assert (repair.key, repair.work.faults) == (f"repair.{broken.kind}", (broken,))
@@ -47,14 +44,14 @@ def test_repair_precedes_the_tasks_of_a_healthy_cluster(broken):
 
 
 def test_fault_that_costs_no_redundancy_is_repaired_without_holding_up_the_work():
-    change = change_plan(more_memory(fault("system_drive_full", "nodes/HV01")))
+    change = change_plan(more_memory_despite(fault("system_drive_full", "nodes/HV01")))
 
     assert change.tasks[0].key == "repair.system_drive_full"
     assert "repaired" not in change.downtime_statement
 
 
 def test_every_repair_is_checked_with_a_command_on_a_node_that_works():
-    plan = more_memory(*(fault(kind, "nodes/HV01") for kind in KINDS))
+    plan = more_memory_despite(*(fault(kind, "nodes/HV01") for kind in KINDS))
 
     steps = {
         task.key.removeprefix("repair."): task_steps(plan, task)[0]
@@ -68,7 +65,7 @@ def test_every_repair_is_checked_with_a_command_on_a_node_that_works():
 
 
 def test_repairs_stay_first_and_out_of_the_stored_order():
-    plan = more_memory(WITNESS)
+    plan = more_memory_despite(WITNESS)
     _, preparation, _, second_visit, *_ = change_plan(plan).tasks
 
     moved = move_task(plan, second_visit, is_earlier=True)
@@ -81,7 +78,7 @@ def test_repairs_stay_first_and_out_of_the_stored_order():
 
 def test_note_on_the_former_common_repair_step_is_printed_once():
     note = StepNote(name="repair-faults:prepare", note="Call the help desk")
-    plan = replace(more_memory(WITNESS, DEAD_NIC), work=OwnWork(step_notes=(note,)))
+    plan = replace(more_memory_despite(WITNESS, DEAD_NIC), work=OwnWork(step_notes=(note,)))
 
     notes = [task_steps(plan, task)[0].note for task in change_plan(plan).tasks[:2]]
 
@@ -90,7 +87,7 @@ def test_note_on_the_former_common_repair_step_is_printed_once():
 
 @pytest.mark.django_db
 def test_progress_on_the_former_common_repair_step_counts_for_its_faults(team, alice):
-    plan = more_memory(WITNESS, DEAD_NIC, fault("system_drive_full", "nodes/HV01"))
+    plan = more_memory_despite(WITNESS, DEAD_NIC, fault("system_drive_full", "nodes/HV01"))
     row = create_plan(team=team, plan=plan, by=alice)
     key = f"repair-faults:prepare {plan.cluster.name}"
     former = Task("1.2", key, "Repair the current faults", "", ("HV01",))
@@ -103,7 +100,7 @@ def test_progress_on_the_former_common_repair_step_counts_for_its_faults(team, a
 
 
 def test_printed_steps_repair_before_they_drain():
-    text = text_of(more_memory(NO_STORAGE))
+    text = text_of(more_memory_despite(NO_STORAGE))
 
     repair = text.index("reconnect every path")
     condition = text.index("Start only if the reported faults are repaired")
@@ -126,7 +123,9 @@ def test_full_volume_holds_up_a_drain_unless_the_change_extends_it(factor):
 def test_witness_that_is_replaced_first_needs_no_repair():
     share = Witness(type="file_share", path=r"\\FS09\Witness")
 
-    change = change_plan(with_value(more_memory(WITNESS, DEAD_NIC), "quorum/witness", share))
+    change = change_plan(
+        with_value(more_memory_despite(WITNESS, DEAD_NIC), "quorum/witness", share)
+    )
 
     assert [task.kind for task in change.tasks[:3]] == ["repair", "prepare", "set_witness"]
     assert change.preparation.repairs == (DEAD_NIC,)
@@ -144,13 +143,13 @@ def test_retired_server_is_repaired_only_if_another_is_drained_before_it():
 
 
 def test_fault_follows_a_node_that_the_change_renames():
-    plan = change_part(more_memory(DEAD_NIC), "nodes/HV02", name="HV09", former_name="HV02")
+    plan = change_part(more_memory_despite(DEAD_NIC), "nodes/HV02", name="HV09", former_name="HV02")
 
     assert subject_after(plan, DEAD_NIC) == "nodes/HV09/nics/SET-2"
 
 
 def test_option_stores_faults_only_in_its_baseline_and_without_typed_text():
-    option = with_shareable_baseline(more_memory(TYPED))
+    option = with_shareable_baseline(more_memory_despite(TYPED))
 
     assert option.observed == ()
     assert option.baseline.observed == (replace(TYPED, detail=None),)
@@ -158,7 +157,7 @@ def test_option_stores_faults_only_in_its_baseline_and_without_typed_text():
 
 
 def test_newer_faults_reach_an_option_without_a_conflict():
-    option = more_memory(WITNESS)
+    option = more_memory_despite(WITNESS)
     today = cluster_with(replace(WITNESS, on="2026-12-27"), DEAD_NIC)
     assert not starts_from(option, today)
 

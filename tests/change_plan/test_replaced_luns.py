@@ -1,28 +1,13 @@
 """A CSV on an array gets another format by moving its running VMs to a new LUN."""
 
-from dataclasses import replace
-
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.paths import map_parts, with_value
 from planner.engine.core.running.baseline import with_baseline
 from tests.change_plan.invariants import assert_sound
 from tests.change_plan.second_opinion import objections
+from tests.change_plan.storage_changes import two_csvs
 from tests.documents.change_steps.reading import actions, steps_of, text_of
-from tests.recommendation.designs import client_cluster
-
-
-def with_csvs(plan, **values):
-    def change(_, volume):
-        return replace(volume, **values) if volume.purpose == "csv" else volume
-
-    return map_parts(plan, "storage/volumes/*", change)
-
-
-def two_csvs(free_gib=2500, **values):
-    plan = with_value(client_cluster(nodes=2), "storage/arrays/*/free_gib", free_gib)
-    return with_csvs(plan, **{"size_gib": 2000} | values)
 
 
 def moves(plan):

@@ -2,7 +2,7 @@
 
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
-from tests.change_plan.test_tasks import more_memory, sound, today_with, work_of
+from tests.change_plan.running_clusters import more_memory, sound, today_with, work_of
 
 
 def test_drain_names_no_failure_that_is_just_as_bad_at_any_other_time():

@@ -8,8 +8,8 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.designer.questions.answers import QUESTIONS
 from tests.change_plan.random_changes import other_values, random_change
+from tests.change_plan.running_clusters import more_memory, sound
 from tests.change_plan.second_opinion import objections
-from tests.change_plan.test_tasks import more_memory, sound
 from tests.support.clusters import for_any_cluster, seeded
 
 

@@ -1,7 +1,6 @@
 """Tests for the tasks that move VMs off volumes and retire those volumes."""
 
 import re
-from functools import cache
 
 import pytest
 
@@ -12,30 +11,15 @@ from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.changes.planned_changes import add_node, replace_array
 from planner.engine.documents.change_steps import task_steps
 from tests.change_plan.invariants import assert_sound
-from tests.documents.change_steps.changes import change, sound
+from tests.change_plan.storage_changes import (
+    nested_pool,
+    on_array,
+    without_disks,
+    without_volumes,
+)
+from tests.documents.change_steps.changes import change
 
 pytestmark = pytest.mark.slow
-
-TWO_TIB = "APP: 2 x 2/8/256; SQL: 2 x 4/16/768"
-
-
-@cache
-def on_array(**answers):
-    return sound(vms=TWO_TIB, **answers)
-
-
-@cache
-def nested_pool():
-    storage = "S2D, 4 x 3.84 TB NVMe"
-    return sound(vms=TWO_TIB, storage=storage, storage_cabling="switches", witness="cloud")
-
-
-def without_volumes(today):
-    return with_value(with_value(today, "vms/*/more_volumes", ()), "vms/*/disks/*/volume", None)
-
-
-def without_disks(today):
-    return with_value(without_volumes(today), "vms/*/disks", ())
 
 
 def without_vms(today):

@@ -1,5 +1,4 @@
 from dataclasses import replace
-from functools import cache
 from pathlib import Path
 
 import pytest
@@ -21,53 +20,22 @@ from planner.engine.designer.changes.planned_changes import (
 )
 from planner.engine.recommendation import recommend
 from tests.change_plan.invariants import assert_sound
+from tests.change_plan.running_clusters import (
+    kinds,
+    more_memory,
+    pool,
+    servers,
+    sound,
+    titles,
+    today_with,
+    with_set_teams,
+    work_of,
+)
 from tests.change_plan.second_opinion import objections
 from tests.recommendation.designs import client_cluster
 from tests.support.edits import edited, on_every_node
 from tests.support.kept_hosts import fully_validated
 from tests.support.running import running_cluster
-
-FREE_LAYOUT = {"cards": None, "ports": None, "networks": None, "storage_cabling": None}
-
-
-def servers(*memory_gb):
-    return [f"Fabrikam R2, Intel, 2 x 16 cores, {size} GB" for size in memory_gb]
-
-
-@cache
-def sound(nodes=2, **answers):
-    """Return an unchanged option of a cluster in which any node can be drained."""
-    defaults = FREE_LAYOUT | {"servers": servers(*[384] * nodes), "switches": None}
-    return start_change(running_cluster(**defaults | answers))
-
-
-def pool(nodes):
-    return sound(
-        nodes, storage="S2D", witness="cloud", storage_cabling="switches", certification=None
-    )
-
-
-def today_with(plan, pattern, value):
-    return start_change(with_value(plan.baseline, pattern, value))
-
-
-def work_of(plan):
-    """Return the tasks between the preparation and the validation, after checking all of them."""
-    assert change_plan(plan).blocking_reasons == ()
-    assert_sound(plan)
-    return change_plan(plan).without_full_validation.tasks[1:-1]
-
-
-def titles(plan):
-    return [task.title for task in work_of(plan)]
-
-
-def kinds(plan):
-    return [task.kind for task in work_of(plan)]
-
-
-def more_memory(plan):
-    return with_value(plan, "nodes/*/memory_gib", 512)
 
 
 @pytest.fixture(scope="module")
@@ -157,10 +125,6 @@ def test_only_vm_port_is_retired_in_the_visit_that_rebuilds_the_virtual_switch()
     for task in tasks:
         for node in task.after.nodes:
             assert any(nic.switch for nic in task.after.nics_below(node, "VM-Switch").nics)
-
-
-def with_set_teams(plan):
-    return with_value(with_value(plan, "teams/*/kind", "set"), "teams/*/mode", "switch_independent")
 
 
 def test_lbfo_becomes_set_before_the_upgrade_to_2022():

@@ -12,20 +12,12 @@ from planner.engine.change_plan.operations.upgrade_methods import (
 from planner.engine.change_plan.schedule.waits import wait_statements
 from planner.engine.change_plan.upgrade_summary import method_statement
 from planner.engine.core.paths import change_part, with_value
-from planner.engine.core.running.baseline import start_change
 from planner.engine.schema import Observation
 from tests.change_plan.invariants import assert_sound
+from tests.change_plan.running_clusters import upgrade, with_set_teams
 from tests.change_plan.second_opinion import objections
-from tests.change_plan.test_tasks import with_set_teams
 from tests.documents.change_steps.changes import sound
 from tests.documents.change_steps.reading import actions, first_task, steps_of, text_of
-
-
-def upgrade(today, version, method="in_place"):
-    plan = replace(start_change(today), windows_server=version)
-    if version == "2025":
-        plan = with_value(plan, "live_migration/authentication", "kerberos")
-    return with_value(plan, "work/upgrade_method", method)
 
 
 def reinstalled(plan):

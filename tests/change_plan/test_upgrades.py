@@ -13,8 +13,8 @@ from planner.engine.designer.changes.planned_changes import (
     upgrade_windows,
 )
 from planner.engine.documents.change_steps.procedures import procedure
+from tests.change_plan.running_clusters import kinds, sound, today_with, with_set_teams, work_of
 from tests.change_plan.second_opinion import objections
-from tests.change_plan.test_tasks import kinds, sound, today_with, with_set_teams, work_of
 
 pytestmark = pytest.mark.slow
 

@@ -8,30 +8,18 @@ import pytest
 import clusterwright
 from planner.engine.change_plan import ProjectDates, change_plan, dated_tasks
 from planner.engine.change_plan.edits.outline import recorded_names
-from planner.engine.core.paths import change_part, with_value
+from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.offers.published import PublishedTexts
 from planner.engine.offers.task_dates import published_task_dates
 from planner.engine.schema import Observation, OwnWork
 from tests.change_plan.migrations import with_work
-from tests.change_plan.new_cluster.test_even_waves import SATURDAYS, as_stored
-from tests.support.faults import cluster_with
+from tests.change_plan.new_cluster.moves import SATURDAYS, as_stored
+from tests.change_plan.storage_changes import extension
 from tests.support.offers import offer_for
 from tests.support.running import running_cluster
 
 pytestmark = pytest.mark.slow
-
-VOLUME = "storage/volumes/CSV01"
-
-
-def extension(used_gib=3800, free_gib=5000, expansion_gib=0):
-    """Return a change that adds memory, and 2,000 GiB to a volume of 4,000."""
-    today = change_part(cluster_with(), VOLUME, size_gib=4000, used_gib=used_gib)
-    today = with_value(today, "storage/arrays/*/usable_gib", 40_000)
-    today = with_value(today, "storage/arrays/*/free_gib", free_gib)
-    plan = with_value(start_change(today), "nodes/*/memory_gib", 1024)
-    plan = with_value(plan, "storage/arrays/*/usable_gib", 40_000 + expansion_gib)
-    return change_part(plan, VOLUME, size_gib=6000)
 
 
 @pytest.mark.parametrize(

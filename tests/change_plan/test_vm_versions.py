@@ -12,9 +12,9 @@ from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.change_steps.procedures import procedure
 from planner.engine.importers.cluster_report import new_plan
-from tests.change_plan.new_cluster.test_new_cluster import old_cluster, replaced
+from tests.change_plan.new_cluster.moves import old_cluster, replaced
 from tests.change_plan.second_opinion import objections
-from tests.importers.test_cluster_report_health import VM, read
+from tests.importers.cluster_reports import VM, read_edited
 
 pytestmark = pytest.mark.slow
 
@@ -43,13 +43,13 @@ def asks_for_versions(change):
     ("text", "version"), [("5.0", 5), ("10.0", 10), (None, None), ("0.0", None), ("nan", None)]
 )
 def test_version_is_read_from_the_report(text, version):
-    assert new_plan(read({f"{VM}/Version": text})).vms[0].configuration_version == version
+    assert new_plan(read_edited({f"{VM}/Version": text})).vms[0].configuration_version == version
 
 
 def test_updated_version_is_no_drift():
-    plan = new_plan(read({f"{VM}/Version": "5.0"}))
+    plan = new_plan(read_edited({f"{VM}/Version": "5.0"}))
 
-    assert not compare_with_cluster(plan, read({f"{VM}/Version": "9.0"})).deviations
+    assert not compare_with_cluster(plan, read_edited({f"{VM}/Version": "9.0"})).deviations
 
 
 @pytest.mark.parametrize("name", CHANGES)

@@ -6,7 +6,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.documents.work import work_stages
-from tests.change_plan.test_replication import BOOKS, beside_a_fault, replaced, today, with_groups
+from tests.change_plan.replicas import BOOKS, beside_a_fault, replaced, today, with_groups
 from tests.documents.change_steps.reading import actions
 
 pytestmark = pytest.mark.slow

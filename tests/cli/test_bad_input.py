@@ -10,8 +10,8 @@ import clusterwright
 from planner import cli
 from planner.cli import command, crashes
 from planner.management.commands.serve import web_server
-from tests.project.test_repository import ROOT
 from tests.support.builders import EXAMPLES
+from tests.support.commands import ROOT
 
 PLAN = str(EXAMPLES / "article-fc.json")
 COMMANDS = [

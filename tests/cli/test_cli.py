@@ -11,6 +11,7 @@ from planner import cli, models
 from planner.engine import plan_json
 from planner.engine.rules import RULES
 from planner.engine.validation.draft_plan import MISSING
+from tests.cli.running import run
 from tests.support.builders import EXAMPLES, example
 
 pytestmark = pytest.mark.everyday
@@ -22,12 +23,6 @@ VALIDATION_REPORT = Path(__file__).parent.parent / "data" / "validation-report" 
 def _log_as_before(monkeypatch):
     """Stop a repeated Django setup from pointing the loggers at this test's captured output."""
     monkeypatch.setattr("django.utils.log.configure_logging", lambda *_given: None)
-
-
-def run(capsys, *arguments):
-    code = cli.main(arguments)
-    out, err = capsys.readouterr()
-    return code, out, err
 
 
 def file(name):

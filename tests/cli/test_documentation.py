@@ -13,8 +13,8 @@ from planner import cli
 from planner.cli.parser import build_parser
 from planner.engine import plan_json
 from planner.engine.documents.pdf import process
-from tests.project.test_repository import ROOT
 from tests.support.builders import EXAMPLES
+from tests.support.commands import ROOT
 
 PAGE = (ROOT / "docs" / "command-line.md").read_text("utf-8")
 PYTHON = (ROOT / "docs" / "api.md").read_text("utf-8").partition("\n## REST\n")[0]

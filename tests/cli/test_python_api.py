@@ -9,8 +9,8 @@ import pytest
 
 import clusterwright
 from planner import cli
-from tests.project.test_repository import ROOT
 from tests.support.builders import EXAMPLES, example
+from tests.support.commands import ROOT
 
 SERVERS = b"Name,Cores,Memory GB,Price\nSmall,32,512,14000\n"
 PLAN = example("article-fc")

@@ -25,7 +25,7 @@ from tests.compatibility.former_wording import former
 from tests.designs import DESIGNS
 from tests.documents.conftest import INFO
 from tests.documents.corpus import texts_of
-from tests.importers.test_build_record import as_csv
+from tests.importers.build_records import as_csv
 from tests.support.builders import example
 
 PLAN = example("iscsi-2node-2025")

@@ -8,7 +8,7 @@ import pytest
 from planner.engine.offers import offer_json
 from planner.services.offers.page_content import ProposalContent, load_released_proposal
 from planner.services.plans.saving import create_plan
-from tests.documents.proposal.test_promises import text_of
+from tests.documents.proposal.texts import text_of
 from tests.support.builders import example
 from tests.support.released_proposals import store_release
 

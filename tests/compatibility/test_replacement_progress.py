@@ -13,7 +13,7 @@ from planner.engine.documents.build_progress import (
     step_progress,
 )
 from planner.engine.documents.content.document_info import Attempt
-from tests.change_plan.new_cluster.test_new_cluster import with_new_array
+from tests.change_plan.new_cluster.moves import with_new_array
 
 FILE = Path(__file__).parent.parent / "data" / "replacement-progress.json"
 TIME = "2026-12-01T10:00:00"

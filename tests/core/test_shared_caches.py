@@ -9,7 +9,7 @@ import pytest
 
 from planner.engine.core.caching import copy_cached, once_per_plan
 from planner.engine.documents.change_steps.blanks import with_guesses
-from tests.change_plan.schedule.test_dates import memory_upgrade
+from tests.change_plan.schedule.dated_work import memory_upgrade
 from tests.support.builders import a_plan
 
 

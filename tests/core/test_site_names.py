@@ -26,7 +26,7 @@ from planner.engine.sizing.node_count import site_count
 from planner.web.help.rule_examples import examples
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
-from tests.documents.proposal.test_promises import sections
+from tests.documents.proposal.texts import sections
 
 pytestmark = pytest.mark.slow
 

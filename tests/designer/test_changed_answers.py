@@ -10,7 +10,7 @@ from planner.engine.core.editing.assumptions import assumed_places, confirm, con
 from planner.engine.core.editing.renaming import rename_own_nics, rename_references
 from planner.engine.core.references import reference_faults
 from planner.engine.core.workload.vms import volumes_of
-from planner.engine.designer.answering import answers_of, change_answers, derive
+from planner.engine.designer.answering import answers_of, derive
 from planner.engine.designer.design import STAGES
 from planner.engine.designer.edit import Edit
 from planner.engine.designer.questions.cards import Card
@@ -18,8 +18,9 @@ from planner.engine.designer.questions.question import AnswersError
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.stage import run_stages
 from planner.engine.designer.stages.vms import vm_row
-from planner.engine.rules import Level, check
+from planner.engine.rules import check
 from planner.engine.schema import Certification
+from tests.designer.answering import changed, faults_of
 from tests.sizing import answer_sets
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import example
@@ -32,20 +33,11 @@ def plan():
     return derive(THREE_NODES)
 
 
-def changed(plan, **answers):
-    return change_answers(plan, replace(answers_of(plan), **answers))
-
-
 def edited(plan, **fields):
     """Return the plan with the given fields of its second node changed and confirmed."""
     first, second, *others = plan.nodes
     nodes = (first, replace(second, **fields), *others)
     return confirm_edited(plan, replace(plan, nodes=nodes))
-
-
-def faults_of(plan):
-    findings = check(plan, stage="proposal").findings
-    return {each.rule.id for each in findings if each.level is not Level.ADVICE}
 
 
 @pytest.mark.sampled(1)

@@ -20,16 +20,13 @@ from planner.engine.documents.build_steps.plan_terms import disk_name
 from planner.engine.plan_json import dumps, loads
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
+from tests.designer.answering import volumes
 from tests.support.purchases import answered
 from tests.support.running import running_cluster
 
 pytestmark = pytest.mark.slow
 
 RUNNING = {"scenario": "existing_cluster"}
-
-
-def volumes(plan):
-    return [(volume.name, volume.size_gib, volume.used_gib) for volume in shared_volumes(plan)]
 
 
 def rule_ids(plan):

@@ -13,7 +13,7 @@ from planner.engine.designer.questions.question import AnswersError
 from planner.engine.rules import check
 from planner.engine.sizing.server_choice import compare_servers
 from tests.sizing.answer_sets import THREE_NODES
-from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload
+from tests.sizing.servers import PRICES, a_cluster, a_server, workload
 from tests.support.builders import a_network, a_vm
 
 

@@ -10,7 +10,7 @@ from planner.engine.core.workload.vms import volumes_of
 from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.schema import Network, Node, Switch, Volume
-from tests.designer.test_changed_answers import changed, faults_of
+from tests.designer.answering import changed, faults_of
 
 
 @pytest.fixture(scope="module")

@@ -5,7 +5,7 @@ from itertools import combinations
 
 from planner.engine import plan_json
 from tests.designs import DESIGNS
-from tests.diagrams.test_diagrams import ARABIC, CHINESE, HOSTILE, LONG, crowded, named
+from tests.diagrams.crowded_plans import ARABIC, CHINESE, HOSTILE, LONG, crowded, named
 from tests.support.builders import EXAMPLES, a_network, a_node, a_plan, an_array, storage
 from tests.support.large_plans import plan_of
 

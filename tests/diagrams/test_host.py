@@ -8,7 +8,7 @@ from planner.engine.core.hardware.similar_nodes import group_similar_nodes
 from planner.engine.diagrams.host import host_diagram
 from planner.engine.diagrams.text import width_of
 from planner.engine.schema import ArrayPort, Mpio, NicTeam, VirtualSwitch
-from tests.diagrams.test_diagrams import PLANS, overlapping
+from tests.diagrams.crowded_plans import PLANS, overlapping
 from tests.support.builders import (
     a_network,
     a_nic,

@@ -1,9 +1,12 @@
 """Changes that replace a running cluster, one for each way in which the VMs can move."""
 
+from dataclasses import replace
 from functools import cache
 
 import clusterwright
 from planner.engine.core.paths import change_part, with_value
+from planner.engine.designer.changes.planned_changes import replace_servers
+from planner.engine.recommendation import recommend
 from tests.support.running import running_cluster
 
 SOUND = dict.fromkeys(("cards", "ports", "networks", "storage_cabling", "witness", "teaming")) | {
@@ -42,3 +45,16 @@ def replacement(name):
 
 def without_last_vm(plan):
     return with_value(change_part(plan, "vms/VM-A", count=3), "work/retire_dropped_vms", True)
+
+
+@cache
+def beside():
+    """Return new servers and a second switch for VMs with 2,800 GiB of disks."""
+    improved = recommend(running_cluster(windows_server="2019")).plan
+    return replace(replace_servers(improved), windows_server="2025")
+
+
+def with_unassigned_space(size_gib):
+    volumes_gib = sum(volume.size_gib for volume in beside().storage.volumes)
+    plan = with_value(beside(), "storage/volumes/*/file_system", "refs")  # It must be copied.
+    return with_value(plan, "storage/arrays/*/usable_gib", volumes_gib + size_gib)

@@ -20,7 +20,7 @@ from planner.engine.schema import OtherServer
 from planner.services.plans.saving import create_plan
 from planner.web.order.goods import describe_goods
 from tests.agreement.extras import design, today
-from tests.documents.proposal.test_promises import text_of
+from tests.documents.proposal.texts import text_of
 from tests.support.projects import reloaded
 from tests.support.purchases import answered
 from tests.support.requests import (

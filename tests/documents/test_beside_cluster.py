@@ -2,7 +2,6 @@
 
 import re
 from dataclasses import replace
-from functools import cache
 
 import pytest
 
@@ -19,24 +18,12 @@ from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.engine.schema import Certification
-from tests.documents.chapters.work.test_change_plan import steps_of, text_of
-from tests.documents.proposal import test_promises as proposal
+from tests.documents.chapters.work.reading import steps_of, text_of
+from tests.documents.proposal import texts as proposal
+from tests.documents.replacements import beside, with_unassigned_space
 from tests.support.running import running_cluster
 
 pytestmark = pytest.mark.slow
-
-
-@cache
-def beside():
-    """Return new servers and a second switch for VMs with 2,800 GiB of disks."""
-    improved = recommend(running_cluster(windows_server="2019")).plan
-    return replace(replace_servers(improved), windows_server="2025")
-
-
-def with_unassigned_space(size_gib):
-    volumes_gib = sum(volume.size_gib for volume in beside().storage.volumes)
-    plan = with_value(beside(), "storage/volumes/*/file_system", "refs")  # It must be copied.
-    return with_value(plan, "storage/arrays/*/usable_gib", volumes_gib + size_gib)
 
 
 def assumptions(plan):

@@ -26,8 +26,8 @@ from planner.engine.rules import check
 from planner.engine.schema import Operations, Requirement
 from tests.documents.conftest import DESIGNS, INFO, ISSUED, RARELY_PRINTED, example, html_of
 from tests.documents.corpus import document_named
+from tests.documents.proposal.jobs import ANSWERS
 from tests.documents.proposal.reading import Html
-from tests.documents.proposal.test_sentences import ANSWERS
 from tests.support.builders import EXAMPLES, a_plan
 from tests.support.generated import select_cases
 from tests.support.large_plans import plan_of

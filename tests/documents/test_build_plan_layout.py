@@ -15,7 +15,7 @@ from planner.engine.documents.chapters.work.acceptance import acceptance_tests
 from planner.engine.documents.content.blocks import Figure, Table
 from planner.engine.documents.content.steps import Caution
 from planner.engine.documents.html import document_html
-from tests.documents.build_workbook.test_team_sheets import column
+from tests.documents.build_workbook.reading import column
 from tests.documents.conftest import INFO
 from tests.documents.corpus import document_named, plan_named, texts_of
 

@@ -10,7 +10,7 @@ from planner.engine.documents.build_steps.script_folder import script_folder
 from planner.engine.documents.cluster_report_script import report_script
 from tests.documents.build_steps.commands import commands_of
 from tests.documents.build_steps.plans import read
-from tests.documents.build_steps.test_scripts import cmdlets
+from tests.documents.build_steps.script_calls import cmdlets
 
 # Cmdlets that these versions do not have. The report lists the corresponding sections as absent.
 ABSENT = {

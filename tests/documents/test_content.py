@@ -1,67 +1,24 @@
 """Tests that every type of document block can be rendered as HTML and as a Word document."""
 
-from dataclasses import replace
 from typing import get_args
 
 import pytest
-from django.utils.safestring import SafeString
 
 from planner.engine.documents.content import blocks
 from planner.engine.documents.content.blocks import (
     Column,
     Heading,
-    Section,
     Strong,
     TableCell,
     table,
 )
-from planner.engine.documents.content.document import Document, change_texts, tint
-from planner.engine.documents.content.steps import (
-    AcceptanceTable,
-    Caution,
-    Checkbox,
-    Commands,
-    StepBlock,
-)
+from planner.engine.documents.content.document import change_texts, tint
 from planner.engine.documents.html import document_html
 from planner.engine.documents.word.writer import write_word
 from planner.engine.schema.fields import printable_text
+from tests.documents.every_block import BLOCKS, CELLS, SVG, a_document
 from tests.documents.proposal.reading import Html, no_pictures, word_text
 
-SVG = SafeString('<svg width="10" height="5"><title>Drawn</title></svg>')
-CELLS = tuple(TableCell(f"as {kind}", kind) for kind in get_args(blocks.Kind))
-BULLETS = blocks.Bullets("A list", ("First", "Second"), "tick")
-BLOCKS = (
-    blocks.Table(
-        "All cells",
-        tuple(Heading(f"Column {at}", 9, cell.kind) for at, cell in enumerate(CELLS)),
-        (CELLS, tuple(replace(cell, text="not set", is_open=True) for cell in CELLS)),
-        note="A note",
-        totals=frozenset({1}),
-    ),
-    blocks.Table("No rows", (), (), empty="Nothing to list"),
-    blocks.Figure(SVG, "A picture"),
-    blocks.Text(("Some ", Strong("strong"), " words"), "lead"),
-    BULLETS,
-    blocks.KeyFigures((("42", "the answer"),)),
-    blocks.Callout("Mind this", "Boxed text"),
-    blocks.Panels((blocks.Panel("One panel", (blocks.Text("Inside"),)),)),
-    blocks.Definitions((("Term", "What it means"),)),
-    blocks.Signatures((("For us", ("Place", "Signature")),)),
-    blocks.StageOpening("The goal", "A need", ("Cable", "Install"), 2, blocks.Figure(SVG, "Paths")),
-    AcceptanceTable(
-        (
-            StepBlock(
-                "A1",
-                "A test",
-                (Caution("Take care"), "Pull it", Commands(("Get-VM",))),
-                result="It runs",
-                boxes=(Checkbox("HV01"),),
-            ),
-        )
-    ),
-    StepBlock("1.1", "A step", ("An action", Caution("A risk"), Commands(("Get-Disk",)))),
-)
 WORDS = (
     *(cell.text for cell in CELLS),
     *("All cells", "A note", "Nothing to list", "A picture", "Some strong words"),
@@ -70,23 +27,6 @@ WORDS = (
     *("A1", "A test", "Warning: Take care", "Pull it", "Get-VM", "It runs", "HV01"),
     *("One panel", "Inside", "Term", "What it means", "For us", "Signature"),
 )
-
-
-def a_document():
-    section = Section("1", "Everything", BLOCKS)
-    return Document(
-        kind="Test",
-        title="All blocks",
-        subtitle="",
-        facts=(("For", "tests"),),
-        footer="Foot",
-        sections=(section,),
-        author="Somebody",
-        accent="#0e5a60",
-        logo="",
-        made_on="2026-12-22",
-        language="en-US",
-    )
 
 
 def test_sample_document_covers_every_block_type():

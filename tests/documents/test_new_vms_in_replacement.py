@@ -9,8 +9,8 @@ from planner.engine.designer.stages.vms import vm_row
 from planner.engine.documents.build_progress import build_state, step_progress
 from planner.engine.documents.build_steps.added_steps import EDITION
 from planner.engine.documents.content.document_info import Attempt
-from tests.change_plan.test_replication import replaced, today
-from tests.documents.proposal.test_promises import text_of
+from tests.change_plan.replicas import replaced, today
+from tests.documents.proposal.texts import text_of
 from tests.support.purchases import answered
 from tests.support.requests import plan_text
 

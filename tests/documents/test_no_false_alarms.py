@@ -5,7 +5,7 @@ from dataclasses import replace
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.documents.chapters.design.sizing import sizing
 from planner.engine.rules import check
-from tests.documents.chapters.design.test_opening_chapters import TWO_NODES, text_of
+from tests.documents.chapters.reading import TWO_NODES, text_of
 from tests.documents.corpus import plan_named, texts_of
 
 

@@ -25,6 +25,7 @@ from planner.engine.documents.printing import build_plan_document
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
+from tests.documents.chapters.reading import blocks_of
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
 from tests.recommendation.designs import drawn_design
@@ -45,12 +46,6 @@ DEFAULT = quick_start({})
 RISKY = quick_start(
     {"nodes": 2, "storage": "iSCSI", "switches": 1, "owned": "servers, storage, switches"}
 )
-
-
-def blocks_of(plan, part=None):
-    return tuple(
-        e for section in build_plan_document(plan, INFO, part).sections for e in section.body
-    )
 
 
 def tables_in(blocks):

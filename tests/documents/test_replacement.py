@@ -17,9 +17,9 @@ from planner.engine.documents.printing import build_plan_document
 from planner.engine.documents.proposal.change_days import suggested_phases
 from planner.engine.documents.shared_hardware import new_ports
 from tests.documents.build_steps.printed_commands import executed_lines, exists, printed_cmdlets
-from tests.documents.chapters.work.test_change_plan import blocks_of, kit_scripts, steps_of, text_of
+from tests.documents.chapters.work.reading import blocks_of, kit_scripts, steps_of, text_of
 from tests.documents.conftest import INFO
-from tests.documents.proposal import test_promises as proposal
+from tests.documents.proposal import texts as proposal
 from tests.documents.replacements import REPLACEMENTS, replacement, without_last_vm
 
 LIVE = ["record-wave", "live-migrate-source-vms"]

@@ -13,7 +13,7 @@ from planner.engine.documents.content.blocks import Table
 from planner.engine.documents.open_questions import open_questions
 from planner.engine.rules import check
 from planner.engine.vmware.task_calendar import task_calendar
-from tests.documents.proposal.test_promises import INFO, text_of
+from tests.documents.proposal.texts import INFO, text_of
 from tests.support.printed_jobs import FC, ISCSI, changed, migration, new_cluster, replacement
 from tests.support.requests import plan_text
 from tests.support.running import running_cluster

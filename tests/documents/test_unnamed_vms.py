@@ -10,8 +10,8 @@ from planner.engine.analysis.unnamed_vms import describe_vms
 from planner.engine.designer.assumptions import assume
 from planner.engine.schema import Vm
 from planner.web.design.workload.vm_totals import VmTotals, average_vms, entered_totals
-from tests.documents.chapters.work.test_change_plan import text_of
-from tests.documents.proposal import test_promises as proposal
+from tests.documents.chapters.work.reading import text_of
+from tests.documents.proposal import texts as proposal
 from tests.documents.replacements import replacement
 from tests.support.builders import a_plan
 

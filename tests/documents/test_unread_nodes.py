@@ -1,6 +1,5 @@
 """Tests that a node that could not be read counts as unknown, and not as empty or as a copy."""
 
-import json
 from dataclasses import replace
 
 import pytest
@@ -14,22 +13,10 @@ from planner.engine.documents.chapters.configuration.nodes import nodes
 from planner.engine.documents.chapters.design.sizing import sizing
 from planner.engine.documents.chapters.reasoning.remediations import remediations
 from planner.engine.documents.chapters.work.as_built import unread_warning
-from planner.engine.importers.cluster_report import new_plan, read_cluster_report
 from planner.engine.rules import check
 from tests.documents.conftest import INFO
-from tests.documents.corpus import plan_named, texts_of
-from tests.support.cluster_reports import report_of
-
-PLANNED = plan_named("example:s2d-4node-2022")
-LAST = PLANNED.nodes[-1].name
-
-
-def read_without_last_node(state):
-    report = report_of(PLANNED)
-    report["nodes"][-1] = {"name": LAST, "unreachable": "The client cannot connect."}
-    report["cluster"]["Get-ClusterNode"][-1]["State"] = state
-    report["nodes"][2]["Get-PhysicalDisk"].pop()
-    return new_plan(read_cluster_report(json.dumps(report).encode()))
+from tests.documents.corpus import texts_of
+from tests.documents.unread_nodes import LAST, PLANNED, read_without_last_node
 
 
 def test_node_that_was_down_is_a_fault_and_one_that_did_not_respond_is_a_note():

@@ -13,7 +13,7 @@ from planner.engine.documents.change_chapters.folding.turns import Turn
 from planner.engine.documents.change_chapters.folding.values_file import LOAD
 from planner.engine.documents.change_steps.blank_scopes import BlankScopes
 from tests.build.simulated_cluster import PWSH
-from tests.documents.chapters.work.test_folded_tasks import blocks_of, more_memory, planned
+from tests.documents.chapters.work.repeated_tasks import blocks_of, more_memory, planned
 
 pytestmark = pytest.mark.slow
 

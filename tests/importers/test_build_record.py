@@ -1,39 +1,13 @@
 """Tests for reading the build record CSV, as written by the scripts or resaved by a user."""
 
 import csv
-import io
 from datetime import UTC, datetime
 
 import pytest
 
 from planner.engine.importers import build_record
 from planner.engine.importers.build_record import NoRecordError, OtherFileError, read_record
-
-PLAN = "ab" * 32
-LINE = {
-    "Plan": PLAN,
-    "Node": "HV01",
-    "Step": "05.10",
-    "Title": "Name the adapters",
-    "Script": "05.10-Name-adapters.ps1",
-    "Started": "2026-12-23T14:05:09+01:00",
-    "Ended": "2026-12-23T14:06:00+01:00",
-    "Result": "done",
-    "Message": "",
-    "Account": "CONTOSO\\ann",
-}
-
-
-def as_csv(*lines, delimiter=",", quoting=csv.QUOTE_ALL, headers=build_record.COLUMNS):
-    """Return the CSV text of a build record (the log of build steps), with one row per dict.
-
-    Each dict in ``lines`` overrides columns of the default row, ``LINE``.
-    """
-    text = io.StringIO(newline="")
-    writer = csv.writer(text, delimiter=delimiter, quoting=quoting)
-    writer.writerow(headers)
-    writer.writerows([{**LINE, **line}[header] for header in headers] for line in lines)
-    return text.getvalue()
+from tests.importers.build_records import PLAN, as_csv
 
 
 def test_build_record_written_by_script_is_parsed():

@@ -11,13 +11,13 @@ from planner.engine.as_built.history import with_history
 from planner.engine.core.running.baseline import start_change
 from planner.engine.importers.cluster_report import lay_over, new_plan
 from planner.engine.schema import Observation
+from tests.importers.cluster_reports import VM, read_edited
 from tests.support.cluster_reports import GIB, parsed
 from tests.support.health_reports import EXAMPLES, edited, healthy_report, risks
 
 LATER = "2026-05-27"
 WITNESS = "cluster/Get-ClusterResource/Cloud Witness/State"
 CSV = "cluster/Get-ClusterSharedVolume/CSV01"
-VM = "0/Get-VM/APP"
 CHECKPOINTS = f"{VM}/Get-VMHardDiskDrive/*/Checkpoints"
 PATHS = "1/MPIO_DISK_INFO/*/NumberPaths"
 SECOND_PORTS = "*/Get-InitiatorPort/2/OperationalStatus"
@@ -113,13 +113,9 @@ HARMLESS = {
 }
 
 
-def read(edits, storage="iscsi", day="2026-05-20"):
-    return parsed(edited(healthy_report(storage, day), edits))
-
-
 @cache
 def healthy_plan(storage="iscsi"):
-    return new_plan(read({}, storage))
+    return new_plan(read_edited({}, storage))
 
 
 def kinds(plan):
@@ -141,7 +137,7 @@ def test_healthy_report_is_a_complete_check_without_faults(storage):
 @pytest.mark.parametrize(("storage", "place", "value", "kind", "part"), FAULTY_STATES)
 def test_fault_is_a_risk_and_drift_until_it_is_repaired(storage, place, value, kind, part):
     healthy = healthy_plan(storage)
-    report = read({place: value}, storage)
+    report = read_edited({place: value}, storage)
 
     plan = new_plan(report)
 
@@ -150,17 +146,17 @@ def test_fault_is_a_risk_and_drift_until_it_is_repaired(storage, place, value, k
     assert plan.notes == healthy.notes or value == "PausedCritical"
     first, *_ = compare_with_cluster(healthy, report).deviations
     assert (first.level, part.casefold() in first.text.casefold()) == ("risk", True)
-    assert lay_over(read({}, storage, LATER), plan).plan.observed == ()
+    assert lay_over(read_edited({}, storage, LATER), plan).plan.observed == ()
 
 
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(("storage", "place", "value"), [case[:3] for case in FAULTY_STATES])
 def test_missing_or_malformed_state_is_neither_a_fault_nor_a_pass(storage, place, value):
-    sick = new_plan(read({place: value}, storage))
+    sick = new_plan(read_edited({place: value}, storage))
     malformed = "Pending" if place.endswith("Get-IscsiSession") else {"value": [4]}
 
     for state in (None, malformed):
-        report = read({place: state}, storage, LATER)
+        report = read_edited({place: state}, storage, LATER)
 
         plan = new_plan(report)
         assert (plan.observed, plan.health_source) == ((), "partial_report")
@@ -172,14 +168,14 @@ def test_missing_or_malformed_state_is_neither_a_fault_nor_a_pass(storage, place
 def test_unusual_but_healthy_state_is_no_risk(name):
     storage, edits, minor_kinds = HARMLESS[name]
 
-    plan = new_plan(read(edits, storage))
+    plan = new_plan(read_edited(edits, storage))
 
     assert kinds(plan) == minor_kinds
     assert risks(plan) <= risks(healthy_plan(storage))
 
 
 def test_full_volume_is_a_risk_and_appears_once_in_drift():
-    report = read({f"{CSV}/Partition.FreeSpace": 5 * GIB})
+    report = read_edited({f"{CSV}/Partition.FreeSpace": 5 * GIB})
 
     result = compare_with_cluster(healthy_plan(), report)
 
@@ -190,15 +186,15 @@ def test_full_volume_is_a_risk_and_appears_once_in_drift():
 
 def test_failed_volume_without_a_mount_point_is_still_listed():
     plan = new_plan(
-        read({"cluster/Get-ClusterSharedVolume": [{"Name": "CSV01", "State": "Failed"}]})
+        read_edited({"cluster/Get-ClusterSharedVolume": [{"Name": "CSV01", "State": "Failed"}]})
     )
 
     assert [fault.subject for fault in plan.observed] == ["storage/volumes/CSV01"]
 
 
 def test_failed_role_is_a_fault_even_if_no_node_lists_its_vm():
-    plan = new_plan(read({"0/Get-VM": [], "cluster/Get-ClusterGroup/APP/State": "Failed"}))
-    deleted = read({"0/Get-VM": [], "cluster/Get-ClusterGroup": []}, day=LATER)
+    plan = new_plan(read_edited({"0/Get-VM": [], "cluster/Get-ClusterGroup/APP/State": "Failed"}))
+    deleted = read_edited({"0/Get-VM": [], "cluster/Get-ClusterGroup": []}, day=LATER)
 
     assert any("APP" in risk for risk in risks(plan))
     assert lay_over(deleted, plan).plan.observed == ()
@@ -231,7 +227,7 @@ def test_direct_cable_to_a_down_node_is_no_second_fault():
 
 
 def test_fibre_channel_node_that_lists_no_shared_disk_is_disconnected():
-    report = read({"1/MPIO_DISK_INFO": [], "1/Get-Disk": [{"IsClustered": False}]}, "fc")
+    report = read_edited({"1/MPIO_DISK_INFO": [], "1/Get-Disk": [{"IsClustered": False}]}, "fc")
 
     (fault,) = new_plan(report).observed
 
@@ -249,7 +245,7 @@ def test_fibre_channel_node_with_more_ports_does_not_make_the_others_faulty():
 
 
 def test_single_fibre_channel_path_on_every_node_is_no_pass():
-    plan = new_plan(read({"*/MPIO_DISK_INFO/*/NumberPaths": 1}, "fc"))
+    plan = new_plan(read_edited({"*/MPIO_DISK_INFO/*/NumberPaths": 1}, "fc"))
 
     assert plan.health_source == "partial_report"
 
@@ -262,7 +258,9 @@ def with_dark_port(report):
 
 
 def test_ports_of_a_failed_fabric_count_as_down_on_every_node():
-    plan = new_plan(read({SECOND_PORTS: "Link Down", "*/MPIO_DISK_INFO/*/NumberPaths": 2}, "fc"))
+    plan = new_plan(
+        read_edited({SECOND_PORTS: "Link Down", "*/MPIO_DISK_INFO/*/NumberPaths": 2}, "fc")
+    )
 
     assert {part.names for part in already_down(plan)} == {
         (node.name, "HBA2") for node in plan.nodes
@@ -306,7 +304,7 @@ def test_idle_fibre_channel_port_in_an_iscsi_cluster_is_healthy():
 @pytest.mark.parametrize(("usage", "other_edits"), [("Retired", {}), (4, PAUSED)])
 def test_retired_drive_is_a_fault_and_adds_no_capacity(usage, other_edits):
     healthy = healthy_plan("pool")
-    report = read({"1/Get-PhysicalDisk/3/Usage": usage} | other_edits, "pool")
+    report = read_edited({"1/Get-PhysicalDisk/3/Usage": usage} | other_edits, "pool")
 
     plan = new_plan(report)
 
@@ -314,12 +312,12 @@ def test_retired_drive_is_a_fault_and_adds_no_capacity(usage, other_edits):
     assert counts[1] == counts[0] - 1
     assert any("retired" in risk for risk in risks(plan))
     assert any("retired" in item.text for item in compare_with_cluster(healthy, report).deviations)
-    repaired = lay_over(read({}, "pool", LATER), plan).plan
+    repaired = lay_over(read_edited({}, "pool", LATER), plan).plan
     assert (repaired.observed, repaired.nodes) == ((), healthy.nodes)
 
 
 def test_node_whose_drives_are_all_retired_has_no_capacity():
-    report = read({"1/Get-PhysicalDisk/*/Usage": "Retired"}, "pool")
+    report = read_edited({"1/Get-PhysicalDisk/*/Usage": "Retired"}, "pool")
 
     node = lay_over(report, healthy_plan("pool")).plan.nodes[1]
 
@@ -334,32 +332,32 @@ def test_report_of_an_earlier_script_is_a_complete_check():
 
 
 def test_older_report_neither_ends_nor_revives_a_fault():
-    plan = new_plan(read({WITNESS: "Failed"}, day=LATER))
+    plan = new_plan(read_edited({WITNESS: "Failed"}, day=LATER))
 
-    updated = lay_over(read({PATHS: 1}), plan).plan
+    updated = lay_over(read_edited({PATHS: 1}), plan).plan
 
     assert (updated.observed, updated.health_checked_on) == (plan.observed, LATER)
 
 
 def test_report_keeps_typed_faults_and_those_of_unread_nodes():
-    plan = new_plan(read({PATHS: 1, WITNESS: "Failed"}))
+    plan = new_plan(read_edited({PATHS: 1, WITNESS: "Failed"}))
     typed = Observation(kind="other", subject="cluster", on="2026-05-20", detail="A fan is loud.")
     plan = replace(plan, observed=(*plan.observed, typed))
 
-    updated = lay_over(read({"1/unreachable": "Denied."}, day=LATER), plan).plan
+    updated = lay_over(read_edited({"1/unreachable": "Denied."}, day=LATER), plan).plan
 
     assert kinds(updated) == {"path_lost", "other"}
-    assert kinds(lay_over(read({}, day=LATER), plan).plan) == {"other"}
+    assert kinds(lay_over(read_edited({}, day=LATER), plan).plan) == {"other"}
 
 
 def test_planned_change_and_new_cluster_store_no_faults():
     for plan in (start_change(healthy_plan()), replace(healthy_plan(), scenario=None)):
-        assert lay_over(read({WITNESS: "Failed"}), plan).plan.observed == ()
+        assert lay_over(read_edited({WITNESS: "Failed"}), plan).plan.observed == ()
 
 
 def test_drift_lists_a_known_fault_once_and_first():
-    plan = new_plan(read({WITNESS: "Failed"}))
-    report = read({WITNESS: "Failed", "cluster/Get-ClusterNode/0/NodeWeight": 0}, day=LATER)
+    plan = new_plan(read_edited({WITNESS: "Failed"}))
+    report = read_edited({WITNESS: "Failed", "cluster/Get-ClusterNode/0/NodeWeight": 0}, day=LATER)
 
     texts = [deviation.text for deviation in compare_with_cluster(plan, report).deviations]
 
@@ -367,8 +365,8 @@ def test_drift_lists_a_known_fault_once_and_first():
 
 
 def test_drift_does_not_call_a_fault_resolved_while_its_state_is_pending():
-    before = compare_with_cluster(healthy_plan(), read({WITNESS: "Failed"}))
-    after = compare_with_cluster(healthy_plan(), read({WITNESS: "OnlinePending"}, day=LATER))
+    before = compare_with_cluster(healthy_plan(), read_edited({WITNESS: "Failed"}))
+    after = compare_with_cluster(healthy_plan(), read_edited({WITNESS: "OnlinePending"}, day=LATER))
 
     result = with_history(after, before)
 
@@ -377,6 +375,8 @@ def test_drift_does_not_call_a_fault_resolved_while_its_state_is_pending():
 
 @pytest.mark.parametrize(("state", "expected"), [("Online", True), ("Failed", None), (None, None)])
 def test_online_volume_proves_persistent_reservations(state, expected):
-    (array,) = new_plan(read({"cluster/Get-ClusterSharedVolume/*/State": state})).storage.arrays
+    (array,) = new_plan(
+        read_edited({"cluster/Get-ClusterSharedVolume/*/State": state})
+    ).storage.arrays
 
     assert array.persistent_reservations is expected

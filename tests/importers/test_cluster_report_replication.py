@@ -9,15 +9,7 @@ from planner.engine.as_built.comparison import compare_with_cluster
 from planner.engine.importers.cluster_report import lay_over, new_plan
 from planner.engine.rules import check
 from planner.engine.schema import RecoveryGroup
-from tests.importers.test_cluster_report_roles import PLANNED, read
-from tests.support.cluster_reports import report_of
-
-
-def replicating(mode, health="Normal"):
-    report = report_of(PLANNED)
-    vm = report["nodes"][0]["Get-VM"][0]
-    vm |= {"ReplicationMode": mode, "ReplicationHealth": health}
-    return read(report), vm["Name"]
+from tests.importers.cluster_reports import replicating
 
 
 @pytest.mark.parametrize(("mode", "health"), [("Primary", "Normal"), (1, "Critical")])

@@ -1,20 +1,13 @@
 """Tests for reading clustered roles, their state and cluster disks from a cluster report."""
 
-import json
 from dataclasses import replace
 
 import pytest
 
-from planner.engine.importers.cluster_report import lay_over, new_plan, read_cluster_report
+from planner.engine.importers.cluster_report import lay_over, new_plan
 from planner.engine.schema import Vm
-from tests.support.builders import example
+from tests.importers.cluster_reports import PLANNED, read
 from tests.support.cluster_reports import report_of
-
-PLANNED = example("iscsi-2node-2025")
-
-
-def read(report):
-    return read_cluster_report(json.dumps(report).encode())
 
 
 def with_role_names(pattern):

@@ -19,7 +19,7 @@ from planner.engine.importers.vms.merge import RowOutcome, merge_inventory
 from planner.engine.importers.vms.own_list import vm_table
 from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.schema import Vm, VmDisk, VmNic
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read
 from tests.support.builders import a_plan, a_volume, storage
 
 pytestmark = pytest.mark.slow

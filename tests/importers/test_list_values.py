@@ -4,8 +4,8 @@ import pytest
 
 from planner.engine.importers.column_headers import split_unit
 from planner.engine.importers.server_list import read_servers
-from tests.importers.vms.test_vm_archives import as_csv
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read
+from tests.importers.vms.uploads import as_csv
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])

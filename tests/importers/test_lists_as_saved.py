@@ -9,10 +9,8 @@ from planner.engine.importers.hardware_list import FaultyListError, read_hardwar
 from planner.engine.importers.left_out import IS_TOTAL
 from planner.engine.importers.server_list import read_servers
 from planner.web.parts.grid import lists
-from tests.importers.test_no_cell_is_lost import paste_into
-from tests.importers.vms.test_vm_exports import VINFO, read, refusal, sizes
-from tests.importers.vms.test_vm_lists import disks
-from tests.importers.vms.test_vm_report import remarks
+from tests.importers.cells import paste_into
+from tests.importers.vms.reading import VINFO, disks, read, refusal, remarks, sizes
 from tests.support.builders import example
 from tests.support.cluster_reports import report_bytes
 from tests.support.workbooks import workbook

@@ -21,11 +21,9 @@ from planner.engine.importers.server_list import read_servers
 from planner.engine.importers.vms.physical_servers import read_physical_servers
 from planner.engine.importers.vms.reader import inventory_as_json
 from planner.web.parts.grid import lists
-from planner.web.parts.grid.paste import PasteTarget
-from planner.web.parts.grid.pasted_rows import read_pasted
 from planner.web.parts.grid.row_paste import paste_into_row_grid
 from planner.web.teams.price_list import PriceForm
-from tests.support.builders import a_plan
+from tests.importers.cells import paste_into
 from tests.support.generated import count_cases
 
 pytestmark = pytest.mark.slow
@@ -39,7 +37,6 @@ ROW_SKIPPED = re.compile(
     "row was skipped|” was skipped:|row of totals|no name|names no VM|no application|not added"
     "|vCPUs were not set"
 )
-PLAN = a_plan()
 
 
 def paste_into_prices(data):
@@ -47,16 +44,6 @@ def paste_into_prices(data):
     posted["prices-text"] = data.decode()
     values, _, report = paste_into_row_grid(posted, "prices", PriceForm)
     return values, report
-
-
-def paste_into(spec):
-    field_of = PasteTarget(QueryDict(mutable=True), spec, PLAN).field_for_column
-
-    def paste(data):
-        pasted = read_pasted(data.decode(), spec, field_of)
-        return pasted.rows, pasted.report()
-
-    return paste
 
 
 # Each reader has its columns with valid values, the name column first.

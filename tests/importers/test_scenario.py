@@ -11,8 +11,8 @@ from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import ImportChoices
-from tests.importers.vms.test_hypervtoolsx import SHEETS
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read
+from tests.importers.vms.uploads import SHEETS
 from tests.support.builders import a_plan, example
 from tests.support.cluster_reports import report_bytes
 from tests.support.exports import rvtools, vm_row

@@ -1,28 +1,11 @@
 """Tests that workbook cells are read as Excel shows them."""
 
-import io
-
-import openpyxl
 import pytest
 
 from planner.engine.importers.vms.workbook import read_sheets
-from tests.importers.vms.test_vm_exports import VINFO, read
+from tests.importers.cells import formatted
+from tests.importers.vms.reading import VINFO, read
 from tests.support.workbooks import MAIN, workbook
-
-
-def formatted(sheets, top=1, left=1):
-    """Return a workbook in which each cell is a value, or a value with its number format."""
-    book = openpyxl.Workbook()
-    book.remove(book.active)
-    for name, rows in sheets.items():
-        sheet = book.create_sheet(name)
-        for row, cells in enumerate(rows, top):
-            for column, cell in enumerate(cells, left):
-                value, code = cell if isinstance(cell, tuple) else (cell, "General")
-                sheet.cell(row, column, value).number_format = code
-    data = io.BytesIO()
-    book.save(data)
-    return data.getvalue()
 
 
 @pytest.mark.parametrize("from_a1", [False, True])

@@ -10,7 +10,7 @@ from planner.engine.offers.clusters import plan_of_clusters
 from planner.engine.offers.licenses import DESKTOPS
 from planner.engine.offers.pieces import priced_quantities
 from planner.engine.schema import Certification, Drive, NicTeam, Quorum, Witness
-from tests.change_plan.test_tasks import more_memory, sound
+from tests.change_plan.running_clusters import more_memory, sound
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import a_nic, a_node, a_plan, example
 from tests.support.purchases import in_price_units

@@ -13,7 +13,7 @@ from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.offers import offer_json
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Offer, Price
-from tests.offers.test_totals import larger_storage, more_memory, nodes, one_more_node
+from tests.offers.changed_designs import larger_storage, more_memory, nodes, one_more_node
 from tests.support.builders import example
 
 TEXTS = LANGUAGES["en"].texts

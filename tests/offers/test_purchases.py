@@ -19,6 +19,7 @@ from planner.engine.offers.purchases import added_purchases, purchases
 from planner.engine.recommendation import recommend
 from planner.web.parts.grid.list_actions import with_copies
 from planner.web.parts.grid.lists import NODES, SWITCHES
+from tests.offers.changed_designs import with_nodes_changed
 from tests.support.any_plan import BENT, INVENTED, for_any
 from tests.support.builders import example
 from tests.support.purchases import answered, client_hardware, for_both_jobs, ordered
@@ -288,14 +289,6 @@ def test_restoring_removed_memory_is_no_added_purchase():
     larger = replace_at(smaller, ("nodes", 1, "memory_gib"), 384)
 
     assert added_purchases(smaller, larger) == ((1, "128\u202fGiB memory kit for HV02"),)
-
-
-def with_nodes_changed(today, afterward):
-    def update(plan, values):
-        return map_parts(plan, "nodes/*", lambda _, node: replace(node, **values))
-
-    running = replace(client_hardware(False), scenario="existing_cluster")
-    return update(start_change(update(running, today)), afterward)
 
 
 @pytest.mark.parametrize(

@@ -9,8 +9,8 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.chapters.reasoning.licenses import by_failures
 from planner.engine.documents.proposal.english.prices import prices
 from planner.engine.offers.licenses import license_pieces
-from tests.documents.proposal.test_commercial_terms import prepared
-from tests.documents.proposal.test_promises import text_of
+from tests.documents.proposal.terms import prepared
+from tests.documents.proposal.texts import text_of
 
 
 def cluster(**answers):

@@ -17,8 +17,15 @@ from planner.engine.documents.proposal.hardware_prices import as_planned, plan_p
 from planner.engine.documents.proposal.languages import LANGUAGES
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Offer, Option, Price
-from planner.engine.schema import Hba, Nic, Node, StorageArray, Switch
+from planner.engine.schema import Hba, Nic, StorageArray, Switch
 from planner.services.offers.quantities import with_option
+from tests.offers.changed_designs import (
+    larger_storage,
+    more_memory,
+    nodes,
+    one_more_node,
+    storage_with,
+)
 from tests.support.any_plan import REAL, for_any
 from tests.support.builders import EXAMPLES
 
@@ -168,10 +175,6 @@ def price_of(piece):
 # Changes that the tests apply to a plan
 
 
-def nodes(change):
-    return lambda plan: replace(plan, nodes=tuple(change(each) for each in plan.nodes))
-
-
 def last_node(change):
     return lambda plan: replace(plan, nodes=(*plan.nodes[:-1], *map(change, plan.nodes[-1:])))
 
@@ -184,28 +187,9 @@ def drives(**values):
     return lambda node: replace(node, drives=tuple(replace(e, **values) for e in node.drives))
 
 
-def more_memory(node):
-    return replace(node, memory_gib=2 * (node.memory_gib or 64))
-
-
-def one_more_node(plan):
-    return replace(plan, nodes=(*plan.nodes, replace((*plan.nodes, Node(name="N"))[0], name="NEW")))
-
-
 def one_node_fewer(plan):
     vms = tuple(replace(each, owners=()) for each in plan.vms)
     return replace(plan, nodes=plan.nodes[:-1], vms=vms)
-
-
-def storage_with(**values):
-    return lambda plan: replace(plan, storage=replace(plan.storage, **values))
-
-
-def larger_storage(plan):
-    arrays = (
-        replace(each, usable_gib=2 * (each.usable_gib or 100)) for each in plan.storage.arrays
-    )
-    return storage_with(arrays=tuple(arrays))(plan)
 
 
 def second_storage(plan):

@@ -16,7 +16,7 @@ from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.materials import OWNED
 from planner.engine.offers.pieces import owned_pieces, pieces
 from planner.engine.offers.prices import sums
-from tests.documents.proposal.test_promises import INFO
+from tests.documents.proposal.texts import INFO
 from tests.support.builders import example
 from tests.support.client_designs import client_design
 from tests.support.offers import HARDWARE, offer_for

@@ -17,7 +17,7 @@ from planner.services.offers.storing import current_offer, read_offer
 from planner.services.projects.orders import OrderError
 from planner.services.projects.stages import enter_stage
 from planner.services.releases import NotReleasedError, release_proposal, withdraw_release
-from tests.services.test_project_locks import wait_until_blocked
+from tests.support.database_states import wait_until_blocked
 
 pytestmark = [
     pytest.mark.skipif(connection.vendor != "postgresql", reason="SQLite has no row locks"),

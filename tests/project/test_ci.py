@@ -1,20 +1,13 @@
 """Tests for the scripts that start the checks, in a copy where the checks themselves do nothing."""
 
 import shutil
-import subprocess
-from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).parents[2]
-SYSTEM_TOOLS = ("bash", "cat", "chmod", "dirname", "mkdir", "mktemp", "nproc", "rm", "tail")
+from tests.project.scripts import SYSTEM_TOOLS, run, write_program
+from tests.support.commands import ROOT
+
 OTHER_SETUP = ("python_environment", "check_pdf_libraries", "check_postgres")
-
-
-def write_program(path, code):
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(f"#!/usr/bin/env bash\n{code}\n")
-    path.chmod(0o755)
 
 
 @pytest.fixture
@@ -28,12 +21,6 @@ def checkout(tmp_path):
     for tool in SYSTEM_TOOLS:
         (tmp_path / "tools" / tool).symlink_to(shutil.which(tool))
     return tmp_path
-
-
-def run(checkout, script, *arguments):
-    environment = {"PATH": str(checkout / "tools")}
-    command = [checkout / script, *arguments]
-    return subprocess.run(command, env=environment, capture_output=True, text=True)
 
 
 @pytest.mark.parametrize("has_failing_installer", [False, True])

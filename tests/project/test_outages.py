@@ -3,7 +3,7 @@
 import errno
 import os
 import time
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from itertools import count
 
 import pytest
@@ -23,28 +23,12 @@ from planner.web.accounts.session_limits import SAVE_INTERVAL_S, TIMES_KEY
 from tests.conftest import PASSWORD
 from tests.support import world
 from tests.support.builders import a_plan
+from tests.support.database_states import read_only
 from tests.support.matrix import cells
 from tests.support.pages import form_data, markup
 from tests.support.policy import ROUTES
 
 pytestmark = pytest.mark.django_db(transaction=True)
-
-
-@contextmanager
-def read_only():
-    """Reconnect to the database in read-only mode for the duration of the block."""
-    connection.close()
-    usual = connection.settings_dict["NAME"], connection.settings_dict["OPTIONS"]
-    if connection.vendor == "sqlite":
-        connection.settings_dict["NAME"] = f"file:{usual[0]}?mode=ro"
-    else:
-        options = {"options": "-c default_transaction_read_only=on"}
-        connection.settings_dict["OPTIONS"] = usual[1] | options
-    try:
-        yield
-    finally:
-        connection.close()
-        connection.settings_dict["NAME"], connection.settings_dict["OPTIONS"] = usual
 
 
 @pytest.mark.very_slow

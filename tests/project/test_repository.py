@@ -4,13 +4,13 @@ import subprocess
 import sys
 import tomllib
 from importlib.metadata import packages_distributions, requires
-from pathlib import Path
 
 import pytest
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
-ROOT = Path(__file__).resolve().parent.parent.parent
+from tests.support.commands import ROOT
+
 TEMPLATES = sorted((ROOT / "templates").rglob("*.html"))
 INLINE = r"<script(?![^>]*\bsrc=)[^>]*>|<style|\sstyle=|\son\w+=|hx-on|js:|\|safe|autoescape off"
 LOCKS = ("requirements.txt", "requirements-dev.txt")
@@ -110,6 +110,14 @@ def test_command_scripts_are_executable_in_git():
 def test_repository_has_no_symbolic_links():
     """Git for Windows checks out a link as a text file that contains the target's path."""
     assert [name for name, mode in file_modes().items() if mode == "120000"] == []
+
+
+def test_no_module_imports_from_a_test_module():
+    """Shared helpers belong in ``tests/support/``, or in a module beside their users."""
+    from_test_module = re.compile(r"^ *from tests\S*(\.| import )test_", re.MULTILINE)
+    files = [file for name in ("tests", "bench", "tools") for file in (ROOT / name).rglob("*.py")]
+
+    assert [file for file in files if from_test_module.search(file.read_text())] == []
 
 
 def test_checkout_with_windows_defaults_keeps_unix_line_endings(tmp_path):

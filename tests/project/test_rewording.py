@@ -26,7 +26,7 @@ from planner.web.design.workload.workload import WorkloadForm
 from planner.web.parts.forms.field_factory import FieldFactory
 from planner.web.parts.wizard_steps import summaries
 from tests.support.builders import a_node, a_plan, an_interface
-from tests.web.parts.grid.test_pasted_rows import put
+from tests.web.parts.grid.pasting import put
 
 
 @pytest.mark.parametrize("device", [Node, Switch, StorageArray])

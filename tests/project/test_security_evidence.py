@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.project.test_repository import ROOT
+from tests.support.commands import ROOT
 
 PAGES = ("docs/security.md", "docs/asvs.md")
 TESTS = {

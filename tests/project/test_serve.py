@@ -4,7 +4,6 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from contextlib import nullcontext
 from pathlib import Path
 
@@ -13,6 +12,7 @@ from django.core.management import CommandError, call_command
 from django.db import connection, transaction
 
 from planner.management.commands import serve
+from tests.project.scripts import wait_until
 from tests.support.commands import in_sqlite
 
 pytestmark = pytest.mark.slow
@@ -149,13 +149,6 @@ def together(tmp_path):
     for process in started:
         process.kill()
         process.wait()
-
-
-def wait_until(true, seconds=30):
-    end = time.monotonic() + seconds
-    while not true() and time.monotonic() < end:
-        time.sleep(0.05)
-    assert true()
 
 
 def is_there(pid):

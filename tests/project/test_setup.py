@@ -7,7 +7,8 @@ import venv
 
 import pytest
 
-from tests.project.test_ci import ROOT, SYSTEM_TOOLS, run, write_program
+from tests.project.scripts import SYSTEM_TOOLS, run, write_program
+from tests.support.commands import ROOT
 
 PYTHON_WITHOUT_PACKAGES = 'case "$*" in *ensurepip* | *CDLL*) exit 1 ;; esac'
 OLD_PYTHON = '[ "$1" = --version ] && echo Python 3.10.12'

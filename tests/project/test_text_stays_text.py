@@ -49,8 +49,8 @@ from planner.web.design.nodes.failure_chart import Drawing
 from planner.web.http.request_log import LineFormatter, NoSecrets
 from planner.web.http.requests import file_headers
 from tests.documents.build_steps.powershell_tokens import SINGLE_QUOTES
+from tests.documents.every_block import a_document
 from tests.documents.proposal.reading import Html, no_pictures, plain, word_text
-from tests.documents.test_content import a_document
 from tests.support.builders import a_node, a_plan
 
 pytestmark = pytest.mark.slow

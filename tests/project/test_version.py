@@ -4,7 +4,7 @@ import datetime
 import re
 
 from planner import __version__
-from tests.project.test_repository import ROOT
+from tests.support.commands import ROOT
 
 HEADING = re.compile(r"^## (\d+\.\d+\.\d+) \((\d{4}-\d\d-\d\d)\)$", re.MULTILINE)
 

@@ -4,7 +4,7 @@ from planner.engine.core.editing.assumptions import assumed_fields, confirm
 from planner.engine.core.paths import find_value, values_at
 from planner.engine.core.running.baseline import is_other_storage
 from planner.engine.designer.design import as_entered, design
-from tests.designer.test_any_edit import ACTIONS, fewer_nodes, fewer_switches, overwritten, storage
+from tests.designer.actions import ACTIONS, fewer_nodes, fewer_switches, overwritten, storage
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 
 ENTERED_FIELDS = 10

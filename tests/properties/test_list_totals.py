@@ -5,8 +5,7 @@ import pytest
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.vm_moves.rows import planned_row, used_gib
-from tests.importers.vms.test_shared_disks import EMPTY
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import EMPTY, read
 from tests.support.clusters import seeded
 from tests.support.workbooks import workbook
 

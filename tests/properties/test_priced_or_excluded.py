@@ -14,8 +14,8 @@ from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.materials import OWNED
 from planner.engine.offers.schema import Price
 from planner.engine.schema import Drive
-from tests.documents.proposal.test_promises import INFO
-from tests.offers.test_purchases import with_nodes_changed
+from tests.documents.proposal.texts import INFO
+from tests.offers.changed_designs import with_nodes_changed
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 from tests.support.offers import offer_for
 from tests.support.purchases import client_hardware, in_price_units

@@ -29,7 +29,7 @@ from planner.models import Plan as PlanRow, User
 from planner.services.accounts.api_tokens import create_token
 from planner.services.plans.saving import save_with_others
 from planner.services.plans.today import create_project
-from tests.documents.proposal.test_promises import INFO
+from tests.documents.proposal.texts import INFO
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 from tests.support.offers import offer_for
 from tests.support.pages import form_data, tab_url

@@ -12,7 +12,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.designer.changes.change_request import REPLACEABLE
 from planner.engine.designer.changes.planned_changes import ChangeError
 from tests.change_plan.second_opinion import objections, single_vms
-from tests.designer.changes.test_planned_changes import users_of_resources
+from tests.designer.changes.editing import users_of_resources
 from tests.support.clusters import for_any_cluster, seeded
 
 VERSIONS = ("2012 R2", "2016", "2019", "2022")

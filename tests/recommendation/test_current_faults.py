@@ -16,7 +16,7 @@ from planner.engine.documents.chapters.design.summary_failures import CAPTION, w
 from planner.engine.recommendation.headline import assessment_headline
 from planner.engine.rules import check
 from planner.engine.rules.problems import problems
-from tests.documents.chapters.work.test_change_plan import text_of
+from tests.documents.chapters.work.reading import text_of
 from tests.support.faults import DEAD_NIC, NO_STORAGE, NODE_DOWN, WITNESS, cluster_with, fault
 from tests.support.running import running_cluster
 

@@ -13,11 +13,11 @@ from planner.engine.documents.build_plan import build_plan
 from planner.engine.documents.chapters.design.overview import overview
 from planner.engine.documents.html import document_html
 from planner.engine.documents.open_questions import open_questions
-from planner.engine.documents.proposal.preparation import document, prepare
 from planner.engine.offers.clauses import Clause
 from planner.engine.rules import check
 from planner.engine.rules.team_policy import TeamPolicy
 from planner.web.links.plan_overview import plan_overview
+from tests.recommendation.running_clusters import printed, running
 from tests.support.generated import count_cases
 from tests.support.guessed_jobs import (
     INFO,
@@ -29,7 +29,6 @@ from tests.support.guessed_jobs import (
     proposal_of,
     proposal_warnings,
 )
-from tests.support.offers import offer_for
 
 pytestmark = pytest.mark.everyday
 
@@ -37,21 +36,8 @@ MEMORY_RULE = "capacity.too-little-memory-after-failures"
 CORES_RULE = "processors.too-many-vcpus-after-failures"
 
 
-def running(server, vms, nodes=2, **answers):
-    described = {"scenario": "existing_cluster", "windows_server": "2022", "witness": "disk"}
-    return clusterwright.quick_start(
-        described | {"nodes": nodes, "server": server, "vms": vms} | answers
-    )
-
-
 def questions(plan):
     return {question.key: question for question in open_questions(check(plan))}
-
-
-def printed(plan, **values):
-    prepared = prepare(offer_for({"A": plan}, **values), {"A": plan}, INFO)
-    assert not prepared.obstacles
-    return document_html(document(prepared, INFO))
 
 
 @pytest.mark.sampled(1)

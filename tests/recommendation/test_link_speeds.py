@@ -16,27 +16,13 @@ from planner.engine.offers.pieces import switch_piece
 from planner.engine.recommendation import recommend
 from planner.engine.recommendation.requested_change import plan_request
 from planner.engine.rules import check
-from tests.recommendation.designs import client_cluster, keys
-from tests.recommendation.test_any_plan import assert_keeps_promises
+from tests.recommendation.designs import keys
+from tests.recommendation.promises import assert_keeps_promises
+from tests.recommendation.running_clusters import GIGABIT, LAN, pair
 
-LAN = "management, VMs, heartbeat, live migration"
-GIGABIT = {"Slot 1": "2 x 1", "Slot 2": "2 x 1"}
 FAST = {"Slot 1": "2 x 25", "Slot 2": "2 x 25"}
 WITH_FAST_CARD = GIGABIT | {"Slot 3": "2 x 10"}
 MIGRATION_TEAM = {"NIC1, NIC3": "management, VMs, heartbeat", "NIC5, NIC6": "live migration"}
-
-
-def pair(**changed):
-    answers = {
-        "nodes": 2,
-        "vms": "20 x 2/8/100",
-        "storage": "SAS, 30 TB, 2 controllers",
-        "cards": GIGABIT,
-        "ports": {"NIC1, NIC3": LAN},
-        "switches": 2,
-        "switch_speed": 1,
-    }
-    return client_cluster(**answers | changed)
 
 
 def with_second_switch_and_fast_card():

@@ -9,7 +9,6 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.work import Manual, Reconnect
 from planner.engine.core.editing.assumptions import confirm
 from planner.engine.core.editing.rename_detection import apply_renames
-from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import gib
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.recommendation import recommend
@@ -20,8 +19,9 @@ from planner.engine.recommendation.trial import fault_key
 from planner.engine.rules import RULES, check
 from planner.engine.rules.fixes import FIXES
 from planner.web.help.rule_examples import examples
-from tests.change_plan.test_replaced_luns import two_csvs
+from tests.change_plan.storage_changes import two_csvs
 from tests.recommendation.designs import keys
+from tests.recommendation.running_clusters import with_two_faults
 from tests.support.generated import EXHAUSTIVE
 from tests.support.running import running_cluster
 
@@ -40,11 +40,6 @@ WITHOUT_ADVICE = {
     # The example's LBFO team cannot carry a virtual switch on the newest version.
     "uplinks.bound-to-a-team-member",
 }
-
-
-def with_two_faults():
-    """Return a cluster with ReFS, which has a procedure, and DHCP, which has none."""
-    return with_value(two_csvs(file_system="refs"), "networks/*/dhcp", True)
 
 
 def has_procedures(plan):

@@ -1,6 +1,6 @@
 from planner.cli.fact_coverage import as_markdown, coverage, reasons
 from planner.engine.rules.facts import facts
-from tests.project.test_repository import ROOT
+from tests.support.commands import ROOT
 
 
 def test_rule_coverage_page_is_up_to_date():

@@ -8,7 +8,7 @@ from planner.engine.documents.chapters.reasoning.room_failures import room_condi
 from planner.engine.documents.proposal.english.risks import CONSEQUENCE_OF, risks
 from planner.engine.recommendation import recommend
 from planner.engine.rules import Level, check
-from tests.documents.proposal.test_commercial_terms import prepared
+from tests.documents.proposal.terms import prepared
 
 
 def two_rooms(has_two_lines, **answers):

@@ -8,7 +8,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.designer.design import design
 from planner.engine.rules import check
 from planner.engine.vmware.split_hardware import with_hardware_still_kept
-from tests.documents.chapters.design.test_named_array import answered
+from tests.documents.chapters.array_designs import answered
 from tests.support.builders import a_plan
 from tests.support.printed_jobs import changed, migration, new_cluster
 from tests.support.running import running_cluster

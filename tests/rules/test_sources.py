@@ -9,7 +9,7 @@ from planner.engine.documents.chapters.reasoning.findings import ORIGINS
 from planner.engine.rules import RULES, Level
 from planner.engine.rules.facts import Origin, facts
 from planner.web.help.rule_catalog import ORIGIN_CHOICES, ORIGIN_WORDS
-from tests.project.test_repository import ROOT
+from tests.support.commands import ROOT
 
 
 def rules_where(condition):

@@ -15,7 +15,7 @@ from tests.second_week.clock import pass_days
 from tests.second_week.quotes import quote_questions, review_quote, save_quote
 from tests.support.projects import reloaded
 from tests.web.design.pages import open_step, visit
-from tests.web.project.test_returning_client import hardware
+from tests.web.project.stories import hardware
 
 ORDER = "plan-order"
 OWN_DESIGN = {"planned": "other"}  # none of the suggested changes

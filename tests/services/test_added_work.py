@@ -8,7 +8,7 @@ from planner.engine.documents.build_progress import all_tasks
 from planner.services.build.build_records import mark_tasks_complete
 from planner.services.build.done_tasks import done_tasks
 from planner.services.plans.saving import create_plan, save_plan
-from tests.change_plan.test_urgent_work import VOLUME, extension
+from tests.change_plan.storage_changes import VOLUME, extension
 
 EDITS = {
     "more memory": (lambda plan: with_value(plan, "nodes/*/memory_gib", 1536), {"visit_node"}),

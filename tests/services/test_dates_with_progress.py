@@ -1,10 +1,8 @@
 """Finished work stays where it was, and no work is planned before its dates were entered."""
 
-import datetime
 from dataclasses import replace
 
 import pytest
-import time_machine
 
 from planner.engine.change_plan import dated_tasks
 from planner.engine.documents.build_progress import step_progress
@@ -15,26 +13,13 @@ from planner.services.build.build_records import mark_tasks_complete
 from planner.services.documents.production import revision_content
 from planner.services.offers.storing import create_offer, save_offer
 from planner.services.plans.saving import create_plan
-from planner.services.projects.project_dates import project_dates
 from tests.change_plan.own_work import with_work
-from tests.change_plan.schedule.test_dates import SATURDAYS, memory_upgrade, migration
-from tests.services.plans.test_started_migration import tick
-from tests.support.projects import reloaded, save
+from tests.change_plan.schedule.dated_work import SATURDAYS, memory_upgrade, migration
+from tests.services.started_work import on, tasks_of, tick, wave_days
+from tests.support.projects import save
 from tests.support.stored import now
 
 FROM_MARCH = replace(SATURDAYS, first_day="2027-03-06")
-
-
-def on(day):
-    return time_machine.travel(datetime.datetime.fromisoformat(f"{day}T12:00Z"))
-
-
-def tasks_of(row):
-    return dated_tasks(now(row), project_dates(reloaded(row)))
-
-
-def wave_days(row):
-    return [str(wave.starts_on) for wave in tasks_of(row).waves]
 
 
 def test_finished_wave_stays_when_the_draft_starts_later(team, alice):

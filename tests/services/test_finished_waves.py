@@ -16,7 +16,7 @@ from planner.services.build.build_records import mark_tasks_complete
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project
 from tests.change_plan.replacements import offline_move
-from tests.services.plans.test_started_migration import migration, tick
+from tests.services.started_work import migration, tick
 from tests.support.projects import save
 from tests.support.stored import now
 

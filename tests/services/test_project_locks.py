@@ -4,7 +4,6 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import replace
 from threading import Event
-from time import sleep
 
 import pytest
 from django.db import connection, transaction
@@ -23,6 +22,7 @@ from planner.services.teams.country import adopt_country
 from planner.services.teams.members import change_role
 from planner.services.teams.team_policy import policy_digest, save_policy
 from planner.web.proposal.cost_sheets import save_offer_and_costs
+from tests.support.database_states import wait_until_blocked
 from tests.support.projects import a_bare_project, a_project, current_status, reloaded
 
 ROUNDS = 6
@@ -83,18 +83,6 @@ def save_company_name(row, by):
 def save_team_policy(row, by):
     policy = TeamPolicy(vcpus_per_core_limit=4)
     save_policy(team=row.team, policy=policy, seen=policy_digest(row.team), by=by)
-
-
-def wait_until_blocked():
-    with connection.cursor() as cursor:
-        for _ in range(200):
-            cursor.execute(
-                "SELECT 1 FROM pg_locks WHERE pg_backend_pid() = ANY(pg_blocking_pids(pid))"
-            )
-            if cursor.fetchone():
-                return
-            sleep(0.05)
-    pytest.fail("The save did not wait for the lock")
 
 
 @pytest.mark.parametrize(

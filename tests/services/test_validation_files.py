@@ -1,29 +1,18 @@
 """Tests for storing cluster validation reports with a plan."""
 
 import hashlib
-from pathlib import Path
 
 import pytest
 
 from planner import models
-from planner.engine.validation.report import ReportedOutcome, ReportedTest, ValidationReport
 from planner.engine.validation.report_files.reader import report_from_file
 from planner.services.build import validation
 from planner.services.build.validation import NoRoomError, store_validation_report
 from planner.services.plans.saving import create_plan, delete_plans
 from tests.support.builders import a_plan
+from tests.support.validation_reports import DATA, REPORT
 
 pytestmark = pytest.mark.django_db
-
-DATA = (
-    Path(__file__).parent.parent / "data" / "validation-report" / "windows-2016.htm"
-).read_bytes()
-REPORT = ValidationReport(
-    machines=(),
-    started="",
-    completed="11/19/2017 8:32:40 PM",
-    results=(ReportedTest("Storage", "Validate Disk Failover", ReportedOutcome.FAILED, "Failed"),),
-)
 
 
 @pytest.fixture

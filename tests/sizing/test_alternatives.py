@@ -4,7 +4,7 @@ from planner.engine.importers.vms.inventory import Inventory, SourceUse, SourceV
 from planner.engine.sizing.alternatives import alternatives
 from planner.engine.sizing.counted_vms import CountedVms, count_vms
 from planner.engine.sizing.node_count import Workload
-from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload
+from tests.sizing.servers import PRICES, a_cluster, a_server, workload
 from tests.sizing.worked_examples import LARGE, LARGE_OFF, sizes_of
 
 SERVERS = [

@@ -8,7 +8,7 @@ import pytest
 from planner.engine.schema import Vm
 from planner.engine.sizing.restarts import restarts, with_servers
 from planner.engine.sizing.server_choice import compare_servers
-from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload
+from tests.sizing.servers import PRICES, a_cluster, a_server, workload
 from tests.sizing.worked_examples import LARGE_WITH_OFF, SMALL, WITH_GIANT
 
 

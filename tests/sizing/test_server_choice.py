@@ -2,17 +2,13 @@
 
 from collections import Counter
 from dataclasses import replace
-from itertools import islice
 from math import ceil
 from random import Random
 from time import process_time
 
 import pytest
 
-from planner.engine.core.plan import Plan
 from planner.engine.designer.chosen_servers import Site, with_whole_plan
-from planner.engine.importers.server_list import ServerOffer
-from planner.engine.schema import CapacityPolicy, Storage
 from planner.engine.sizing.licenses import LicensePrices, licenses_by_placement
 from planner.engine.sizing.node_count import (
     USUAL_RATIOS,
@@ -25,46 +21,12 @@ from planner.engine.sizing.node_count import (
 from planner.engine.sizing.server_choice import as_node, compare_servers
 from planner.engine.sizing.volumes import drives_for
 from tests.analysis.placement.cases import solved
+from tests.sizing.servers import PRICES, a_cluster, a_server, with_windows, workload
 from tests.sizing.worked_examples import WITH_GIANT
 from tests.support.builders import a_vm, a_vm_disk
 from tests.support.generated import count_cases
 
-PRICES = LicensePrices(1176, 6771)
 SIZES_GIB = (1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48)
-
-
-def a_cluster(growth=0, failures=1, ratio=4, storage="fibre_channel"):
-    return Plan(
-        title="Servers",
-        environment="production",
-        windows_server="2025",
-        storage=Storage(type=storage),
-        capacity=CapacityPolicy(
-            growth_percent=growth, node_failures_to_tolerate=failures, vcpus_per_core_limit=ratio
-        ),
-    )
-
-
-def a_server(cores=32, memory_gib=512, price=10_000, name=""):
-    name = name or f"{cores} cores, {memory_gib} GiB"
-    return ServerOffer(name=name, cores=cores, memory_gib=memory_gib, price=price)
-
-
-def with_windows(sizes, number):
-    """Return a workload of these VM sizes in which the first ``number`` run Windows Server."""
-    first = islice(Counter(sizes).elements(), number)
-    return Workload(sizes, Counter(first))
-
-
-def workload(sizes, windows=0):
-    """Return a workload from ``sizes``, which maps (vCPUs, memory in MiB) to a number of VMs.
-
-    Memory is rounded up as the VM import does. The first ``windows`` VMs run Windows Server.
-    """
-    found = Counter()
-    for (vcpus, mib), count in sizes.items():
-        found[ceil(mib / 128) / 8, vcpus] += count
-    return with_windows(found, windows)
 
 
 def nodes_of(server, work, plan):

@@ -12,7 +12,7 @@ from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.schema import Price
 from planner.engine.rules import check
 from planner.engine.schema import RecoveryGroup
-from tests.documents.proposal.test_promises import INFO, sections, text_of
+from tests.documents.proposal.texts import INFO, sections, text_of
 from tests.support.offers import offer_for
 
 ANSWERS = {"client": "Hillside School", "nodes": 2, "vms": "Web: 7 x 2/8/120; DB: 2 x 4/24/300"}

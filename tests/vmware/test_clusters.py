@@ -16,7 +16,7 @@ from planner.engine.vmware.clusters import (
     split_vms,
 )
 from planner.engine.vmware.move_settings import ClusterSplit, Pools
-from tests.sizing.test_server_choice import PRICES, a_cluster, a_server
+from tests.sizing.servers import PRICES, a_cluster, a_server
 
 BY_CLUSTER = ClusterSplit(by="cluster")
 

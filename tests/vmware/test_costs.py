@@ -35,7 +35,7 @@ from planner.engine.vmware.costs import (
 )
 from planner.engine.vmware.move_settings import CostSettings
 from planner.services.offers.migration import running_costs
-from tests.sizing.test_server_choice import PRICES, a_cluster, a_server, workload
+from tests.sizing.servers import PRICES, a_cluster, a_server, workload
 from tests.sizing.worked_examples import LARGE as LARGE_VMS
 
 USD = CostSettings(currency="USD")

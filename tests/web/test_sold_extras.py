@@ -20,7 +20,7 @@ from planner.services.offers.options import save_as_option
 from planner.services.plans.saving import create_plan
 from planner.services.projects.design_changes import changed_designs
 from planner.services.projects.project_schedule import project_schedule
-from tests.documents.proposal.test_whole_request import WITH_NEW_VM
+from tests.documents.proposal.jobs import WITH_NEW_VM
 from tests.support.orders import Order
 from tests.support.projects import a_running_project, reloaded, save
 from tests.support.requests import (

@@ -14,7 +14,7 @@ from planner.services.offers.options import save_as_option
 from planner.services.releases import release_plan
 from tests.agreement.documents import rows
 from tests.agreement.extras import Job, design, extras, stored
-from tests.documents.proposal.test_promises import INFO
+from tests.documents.proposal.texts import INFO
 from tests.support.projects import reloaded, save
 from tests.support.quotes import Review
 from tests.support.requests import (

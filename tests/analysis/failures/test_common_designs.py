@@ -20,11 +20,10 @@ from tests.analysis.failures.designs import (
     single_failures,
     with_arrays,
 )
-from tests.documents.chapters.configuration.test_array_designs import on_nodes
-from tests.rules.test_sound_designs import PLANS
-from tests.support.builders import a_vm, a_vm_disk, a_vm_nic, a_volume, an_array, example, storage
+from tests.analysis.sample_clusters import TWO_ROOMS, non_uniform, virtual_san
+from tests.rules.sound_designs import PLANS
+from tests.support.builders import a_vm, a_vm_nic, a_volume, an_array, example, storage
 
-TWO_ROOMS = example("fc-8node-2025")
 SWITCHLESS = PLANS["switchless_2022"]
 THREE_RACKS = ("A", "B", "C") * 3
 
@@ -48,12 +47,6 @@ def test_witness_disk_on_active_active_arrays_keeps_its_vote_when_its_site_is_lo
 
     assert fail(plan, "site:Room A").label == "failover"
     assert fail(with_arrays(plan, automatic_failover=False), "site:Room A").label == "outage"
-
-
-def non_uniform(plan):
-    """Return the plan with separate fabrics in each room, so that nodes reach only their array."""
-    switches = (replace(s, fabric=s.fabric and f"{s.site} {s.fabric}") for s in plan.switches)
-    return replace(plan, switches=tuple(replace(each, connected_to=()) for each in switches))
 
 
 def presented_by_room(plan):
@@ -221,20 +214,6 @@ def test_node_with_both_cables_on_one_controller_loses_its_paths_with_it():
     plan = directly_cabled(*"AAAB")
 
     assert fail(plan, f"controller:{plan.storage.arrays[0].name}/A").label == "degraded"
-
-
-def virtual_san():
-    plan = storage(
-        on_nodes(power_feeds=("A",)),
-        mpio=replace(TWO_ROOMS.storage.mpio),
-        volumes=(a_volume(array="SAN01", purpose="csv"),),
-    )
-    return replace(
-        plan,
-        nodes=tuple(replace(node, memory_gib=64) for node in plan.nodes),
-        vms=(a_vm(count=2, memory_gib=4, vcpus=1, disks=(a_vm_disk(volume="CSV01"),)),),
-        quorum=Quorum(witness=Witness(type="cloud")),
-    )
 
 
 @pytest.mark.parametrize(

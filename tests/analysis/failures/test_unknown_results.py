@@ -10,7 +10,7 @@ from planner.engine.analysis.failures.prerequisites import failure_prerequisites
 from planner.engine.documents.prerequisites import prerequisites
 from planner.engine.schema import Mpio, Quorum, Site, Witness
 from tests.analysis.failures.designs import POOL, fail, pool, with_arrays
-from tests.rules.test_sound_designs import PLANS
+from tests.rules.sound_designs import PLANS
 from tests.support.builders import a_vm, example, storage
 
 TWO_ROOMS, ISCSI = example("fc-8node-2025"), example("iscsi-2node-2025")

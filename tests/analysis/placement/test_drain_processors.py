@@ -6,24 +6,8 @@ import pytest
 
 from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.analysis.placement.placement import place_all
-from planner.engine.schema import LiveMigration, Processor
-from tests.support.builders import a_node, a_plan, a_vm
-
-INTEL, AMD = Processor(vendor="intel"), Processor(vendor="amd")
-OLD_XEON, NEW_XEON = Processor(model="Xeon Gold 6130"), Processor(model="Xeon Gold 6430")
-
-
-def cluster(*processors, compatibility=False, vms_per_node=2):
-    """Return a plan with a node for each processor. Each node has room for eight VMs."""
-    nodes = [
-        a_node(f"HV{number}", memory_gib=36, processor=processor)
-        for number, processor in enumerate(processors, 1)
-    ]
-    return a_plan(
-        *nodes,
-        vms=(a_vm("APP", count=vms_per_node * len(nodes), memory_gib=4),),
-        live_migration=LiveMigration(processor_compatibility=compatibility),
-    )
+from planner.engine.schema import Processor
+from tests.analysis.sample_clusters import AMD, INTEL, NEW_XEON, OLD_XEON, cluster
 
 
 def drainable(plan):

@@ -11,7 +11,6 @@ from planner.engine.change_plan.guesses import FACT_BY_KEY, FACTS, open_guesses
 from planner.engine.core.paths import check_pattern, with_value
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import start_change
-from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.designer.changes.planned_changes import (
     ChangeError,
     add_node,
@@ -20,8 +19,15 @@ from planner.engine.designer.changes.planned_changes import (
     upgrade_windows,
 )
 from planner.engine.offers.purchases import purchases
-from planner.engine.recommendation import recommend
 from planner.web.parts.wizard_steps.steps import STEPS
+from tests.change_plan.guesses.guessed_clusters import (
+    FULL_ARRAY,
+    ONE_CARD_EACH,
+    SMALL,
+    advice,
+    faster_cards,
+    new_cluster,
+)
 from tests.change_plan.variations import SURPRISES, variations
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
 from tests.support.edits import edited
@@ -66,28 +72,6 @@ EXCEPTIONS = {
 }  # fmt: skip
 EXCEPTED = [pattern for patterns in EXCEPTIONS.values() for pattern in patterns]
 
-SMALL = {
-    "windows_server": "2022",
-    "nodes": 2,
-    "server": "Intel, 2 x 8 cores, 256 GB",
-    "vms": "12 x 2/8/90",
-    "storage": "iSCSI, 5 TB",
-    "switches": 2,
-    "cards": {"Onboard": "2 x 10", "Riser": "2 x 10"},
-}
-FULL_ARRAY = SMALL | {
-    "windows_server": "2016",
-    "vms": "Ledger: 1 x 4/32/700; Archive: 1 x 2/8/900; Desk: 3 x 2/8/100",
-    "storage": "iSCSI, 20 TB",
-    "volumes": {"Fast": "3 TiB, 60% free", "Slow": "3 TiB, 40% free"},
-    "array_free": "0.5 TB",
-}
-ONE_CARD_EACH = {"NIC1, NIC2": "management, VMs, heartbeat, live migration", "NIC3, NIC4": "iSCSI"}
-
-
-def advice(today):
-    return recommend(today).plan
-
 
 def move_array_cable(today):
     port = "storage/arrays/SAN01/ports/A0"
@@ -95,17 +79,9 @@ def move_array_cable(today):
     return edited(start_change(today), port, switch_port="40")
 
 
-def faster_cards(today):
-    return with_value(start_change(today), "nodes/*/nics/*/speed_gbps", 25)
-
-
 def older_servers(today):
     plan = replace(replace_servers(today), live_migration=today.live_migration)
     return with_value(plan, "nodes/*/processor/model", "Xeon E5-2680 v4")
-
-
-def new_cluster(today):
-    return apply_request(today, ChangeRequest(frozenset({"servers"}), "2025"))
 
 
 def extend_volume(today):

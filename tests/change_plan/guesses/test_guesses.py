@@ -12,9 +12,16 @@ from planner.engine.designer.changes.planned_changes import add_node, replace_ar
 from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers import offer_json
 from planner.engine.recommendation import recommend
-from tests.change_plan.guesses.test_guess_table import ONE_CARD_EACH, SMALL, advice, faster_cards
-from tests.documents.chapters.work import test_change_plan as documents
-from tests.documents.proposal import test_promises as proposals
+from tests.change_plan.guesses.guessed_clusters import (
+    ONE_CARD_EACH,
+    advice,
+    cluster,
+    faster_cards,
+    guesses,
+    plain,
+)
+from tests.documents.chapters.work import reading as documents
+from tests.documents.proposal import texts as proposals
 from tests.support.offers import offer_for
 from tests.support.running import running_cluster
 from tests.support.usual_changes import available_changes
@@ -22,18 +29,6 @@ from tests.support.usual_changes import available_changes
 pytestmark = pytest.mark.slow
 
 GIGABIT = {"Onboard": "2 x 1", "Riser": "2 x 1"}
-
-
-def cluster(**answers):
-    return clusterwright.quick_start({"scenario": "existing_cluster", **SMALL, **answers})
-
-
-def plain(text):
-    return re.sub(r"\s+", " ", text).replace("\N{RIGHT SINGLE QUOTATION MARK}", "'")
-
-
-def guesses(plan):
-    return {fact.key: plain(statement) for fact, statement in open_guesses(plan)}
 
 
 def checks(plan):

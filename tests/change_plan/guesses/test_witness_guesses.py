@@ -7,8 +7,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.designer.assumptions import with_entered
 from planner.engine.recommendation import recommend
-from tests.change_plan.guesses.test_guess_table import advice
-from tests.change_plan.guesses.test_guesses import cluster, guesses
+from tests.change_plan.guesses.guessed_clusters import advice, cluster, guesses
 
 pytestmark = pytest.mark.slow
 

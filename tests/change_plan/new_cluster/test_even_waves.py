@@ -1,7 +1,6 @@
 """Every way of moving VMs orders and balances its waves alike, and stored plans keep theirs."""
 
 from dataclasses import replace
-from functools import cache
 
 import pytest
 
@@ -13,33 +12,20 @@ from planner.engine.core.paths import with_value
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.changes.move_defaults import with_usual_validation
 from planner.engine.designer.shared_workload import follow_workload
-from planner.engine.schema import FixedWave, MaintenanceWindow, MigrationChoices, OwnWork
+from planner.engine.schema import FixedWave, MigrationChoices
 from tests.change_plan.migrations import wave_with, waves, with_work
+from tests.change_plan.new_cluster.moves import (
+    LARGE_FIRST,
+    SATURDAYS,
+    as_stored,
+    kept,
+    replacement,
+    to_new_servers,
+    with_backup_server,
+)
 from tests.support.kept_hosts import ESXI_HOSTS, one_kept_host, three_esxi_hosts
-from tests.support.running import running_cluster
 
 pytestmark = pytest.mark.slow
-
-LARGE_FIRST = "Archive: 1 x 2/8/700; Mail: 1 x 2/8/600; Web: 45 x 2/4/60"
-SATURDAYS = MaintenanceWindow(days=("saturday",), starts="18:00", hours=8, first_day="2040-03-03")
-
-
-def to_new_servers(vms):
-    return clusterwright.quick_start({"scenario": "vmware_migration", "vms": vms})
-
-
-def replacement(vms):
-    today = running_cluster(vms=vms, windows_server="2016")
-    return clusterwright.changes(today, replace=["servers", "array"]).plan
-
-
-def kept(vms):
-    return three_esxi_hosts(vms=vms, array_free="12 TB")
-
-
-def as_stored(plan):
-    """Return the plan without the decisions that version 1.5.0 did not make."""
-    return replace(plan, work=OwnWork())
 
 
 def sizes(plan):
@@ -154,12 +140,6 @@ def test_last_domain_controller_of_a_single_host_moves_with_the_last_vms():
 
     assert sizes(plan) == [1, 6, 6]
     assert not tasks_that_strand_vms(plan)
-
-
-@cache
-def with_backup_server(disk_gib=100):
-    plan = to_new_servers(f"Web: 5 x 2/8/60; Backup1: 1 x 4/16/{disk_gib}")
-    return with_work(plan, window=SATURDAYS)
 
 
 def shares_window(plan):

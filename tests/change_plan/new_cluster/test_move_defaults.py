@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 from datetime import date
-from functools import cache
 
 import pytest
 
@@ -16,17 +15,13 @@ from planner.engine.documents.proposal.build_days import build_days
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.schema import Phase
 from planner.engine.schema import MaintenanceWindow, TaskEdit
+from tests.change_plan.new_cluster.moves import new_servers
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts
 from tests.support.running import running_cluster
 
 pytestmark = pytest.mark.slow
 
 MARCH = ProjectDates(date(2027, 3, 1))
-
-
-@cache
-def new_servers(scenario="hyper_v_migration"):
-    return clusterwright.quick_start({"scenario": scenario, "nodes": 2, "vms": "6 x 2/8/100"})
 
 
 def task_of(plan, kind):

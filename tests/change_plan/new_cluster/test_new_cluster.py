@@ -17,30 +17,19 @@ from planner.engine.change_plan.schedule.waits import planned_trials
 from planner.engine.core.paths import with_value
 from planner.engine.core.workload.vms import total_load
 from planner.engine.designer.answering import answers_of, change_answers
-from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.schema import MaintenanceWindow, OwnWork
+from tests.change_plan.new_cluster.moves import (
+    MODEL,
+    VMS,
+    checked,
+    in_both,
+    in_today,
+    old_cluster,
+    replaced,
+    with_new_array,
+)
 from tests.change_plan.second_opinion import objections
-from tests.support.running import running_cluster
-
-VMS = "Logon: 2 x 2/4/40; App: 24 x 2/4/100; Files: 1 x 2/8/500"
-MODEL = "nodes/*/processor/model"
-
-
-@cache
-def old_cluster(version="2016", **answers):
-    defaults = dict.fromkeys(("cards", "ports", "networks", "teaming", "witness"))
-    today = running_cluster(windows_server=version, vms=VMS, switches=2, **defaults | answers)
-    return edited(today, {("vms", "Logon", "roles"): ("domain_controller",)})
-
-
-def replaced(today, *parts):
-    return apply_request(today, ChangeRequest(frozenset({"servers", *parts})))
-
-
-@cache
-def with_new_array(version="2016"):
-    return replaced(old_cluster(version), "array")
 
 
 @cache
@@ -49,21 +38,6 @@ def on_kept_array(free_gib, file_system="ntfs"):
     for name in ("CSV01", "CSV02"):
         today = edited(today, {("storage", "volumes", name, "file_system"): file_system})
     return replaced(today)
-
-
-def in_today(plan, pattern, value):
-    return replace(plan, baseline=with_value(plan.baseline, pattern, value))
-
-
-def in_both(plan, pattern, value):
-    return with_value(in_today(plan, pattern, value), pattern, value)
-
-
-def checked(plan):
-    change = change_plan(plan)
-    assert change.new_cluster, change.blocking_reasons
-    assert objections(change) == []
-    return change
 
 
 def test_tasks_lead_from_the_equipment_to_the_retirement():

@@ -10,7 +10,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import gib
 from planner.engine.designer.changes.change_request import ChangeRequest, apply_request
 from planner.engine.documents.proposal.english.offered_work import may_stop_vms
-from tests.change_plan.new_cluster.test_new_cluster import MODEL, in_both, in_today
+from tests.change_plan.new_cluster.moves import MODEL, in_both, in_today
 from tests.change_plan.replacements import ANSWERS, handover, replacement
 from tests.support.running import running_cluster
 

@@ -11,58 +11,35 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.plan import with_migration
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.design import design
-from planner.engine.designer.stages.vms import vm_row
-from planner.engine.documents.open_questions import APPLIANCES, open_questions
 from planner.engine.importers.vms.inventory import PLAIN_LIST, Inventory
-from planner.engine.rules import check
 from planner.engine.schema import Application, VmSource
 from planner.engine.sizing.counted_vms import count_vms
 from planner.engine.vm_moves.appliances import with_confirmed, with_migrated, with_retired
 from planner.engine.vm_moves.choices import choices_of
 from planner.engine.vm_moves.rows import entered_row
 from tests.change_plan.migrations import contents, warnings, wave_with, waves
-from tests.change_plan.new_cluster.test_even_waves import (
-    as_stored,
-    kept,
-    replacement,
-    to_new_servers,
+from tests.change_plan.new_cluster.appliances import (
+    PHOTON,
+    VCENTER,
+    WINDOWS,
+    WITH_VCENTER,
+    WORKLOAD,
+    is_questioned,
+    listing_vcenter,
+    moved,
+    retired,
+    row,
+    with_vm,
 )
+from tests.change_plan.new_cluster.moves import as_stored, kept, replacement, to_new_servers
 from tests.support.generated import count_cases
 from tests.support.running import running_cluster
 
-WORKLOAD = "Web: 6 x 2/8/100; DNSX01: 1 x 2/4/60"
-WITH_VCENTER = f"{WORKLOAD}; VCSA: 1 x 4/21/600"
-VCENTER = vm_row(name="VCSA", count=1, vcpus=4, memory_gib=21, disk_gib=600)
-WINDOWS, PHOTON = "Microsoft Windows Server 2022 (64-bit)", "VMware Photon OS (64-bit)"
 GUESTS = (WINDOWS, PHOTON, PHOTON, "Windows 11", "SUSE Linux Enterprise 15", None)
 VCENTER_NAMES = ("vCenter", "VCSA-2")
 APPLIANCE_NAMES = ("SAP-SRM01", "PSC-01", "Jump-vSphere", "vcenter-prod", "nsx01", "HCX")
 AWKWARD_NAMES = (*VCENTER_NAMES, *APPLIANCE_NAMES, "SVCSAP01", "DEVCENTER", "VC01", "Veeam", "a $b")
 each_route = pytest.mark.parametrize("route", [to_new_servers, kept])
-
-
-def moved(plan):
-    return {name for wave in waves(plan) for name in wave.vms}
-
-
-def retired(plan):
-    return [name for task in change_plan(plan).tasks for name in task.retired_vms]
-
-
-def row(name, guest_os):
-    return replace(VCENTER, name=name, memory_gib=4, guest_os=guest_os)
-
-
-def with_vm(plan, name, guest_os):
-    return design(plan, replace(plan, vms=(*plan.vms, row(name, guest_os))))
-
-
-def is_questioned(plan):
-    return APPLIANCES in [question.key for question in open_questions(check(plan))]
-
-
-def listing_vcenter(plan):
-    return replace(plan, vms=(*plan.vms, VCENTER))
 
 
 @each_route

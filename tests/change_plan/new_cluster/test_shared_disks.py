@@ -8,7 +8,7 @@ from planner.engine.core.workload.vms import has_shared_disk
 from planner.engine.designer.changes.planned_changes import replace_array, upgrade_windows
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import Vm, VmDisk
-from tests.change_plan.new_cluster.test_new_cluster import checked, old_cluster, replaced
+from tests.change_plan.new_cluster.moves import checked, old_cluster, replaced
 
 
 def with_guest_cluster(version="2016"):

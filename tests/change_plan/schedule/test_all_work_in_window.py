@@ -16,7 +16,7 @@ from planner.engine.schema import OwnTask, TaskEdit
 from planner.engine.vmware.task_calendar import task_calendar
 from tests.change_plan.own_work import with_work
 from tests.change_plan.replacements import replacement
-from tests.change_plan.schedule.test_dates import MARCH, SATURDAYS, memory_upgrade, migration
+from tests.change_plan.schedule.dated_work import MARCH, SATURDAYS, memory_upgrade, migration
 
 ONLY_SATURDAYS = replace(SATURDAYS, holds_all_work=True)
 

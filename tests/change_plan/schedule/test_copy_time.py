@@ -13,16 +13,11 @@ from planner.engine.documents.build_progress import DONE, Attempt, step_progress
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.schema import VmSource
 from tests.change_plan.replacements import ANSWERS
+from tests.change_plan.schedule.dated_work import batches_of, new_array
 from tests.support.running import running_cluster
 
 NOON = "2026-03-02T12:00:00"
 MOSTLY_EMPTY = {"Data1": "5 TiB, 4 TiB free", "Data2": "5 TiB, 4 TiB free"}
-
-
-def new_array(*other_parts, rate=None, **answers):
-    today = running_cluster(**ANSWERS | {"vms": "App: 16 x 2/4/500", "nics": "4 x 1"} | answers)
-    plan = apply_request(today, ChangeRequest(frozenset({"array", *other_parts})))
-    return replace(plan, work=replace(plan.work, copy_gb_per_hour=rate))
 
 
 def copy_hours(plan):
@@ -63,10 +58,6 @@ def test_storage_move_is_never_faster_than_its_link():
     minutes = sum(task.minutes for task in tasks if task.kind == "move_storage")
 
     assert minutes * 60 > 16 * 500 * 2**30 * 8 / 10**9
-
-
-def batches_of(plan):
-    return [task for task in change_plan(plan).tasks if task.kind == "move_storage"]
 
 
 def test_long_move_is_divided_and_retires_the_old_volumes_last():

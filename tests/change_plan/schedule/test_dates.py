@@ -3,12 +3,10 @@
 import json
 from dataclasses import replace
 from datetime import date, timedelta
-from functools import cache
 from itertools import pairwise
 
 import pytest
 
-import clusterwright
 from planner.engine import plan_json
 from planner.engine.change_plan import ProjectDates, change_plan, dated_clusters, dated_tasks
 from planner.engine.change_plan.edits.unused_edits import own_work_warnings
@@ -24,32 +22,18 @@ from planner.engine.schema import (
     OwnTask,
     TaskEdit,
 )
-from tests.change_plan.new_cluster.test_new_cluster import with_new_array
+from tests.change_plan.new_cluster.moves import with_new_array
 from tests.change_plan.own_work import with_work
-from tests.change_plan.test_tasks import more_memory, sound
+from tests.change_plan.schedule.dated_work import (
+    MARCH,
+    SATURDAYS,
+    WAVES,
+    memory_upgrade,
+    migration,
+)
 from tests.support.clusters import seeded
 
 DAY = timedelta(days=1)
-MARCH = ProjectDates(date(2027, 3, 1), delivery=date(2027, 3, 12))
-SATURDAYS = MaintenanceWindow(days=("saturday",), starts="08:00", hours=8)
-WAVES = tuple(
-    FixedWave(name=name, vms=(f"App-{number}",))
-    for number, name in enumerate(("pilot", "wave-2", "wave-3"), 1)
-)
-
-
-@cache
-def designed(scenario):
-    return clusterwright.quick_start({"scenario": scenario, "nodes": 2, "vms": "App: 3 x 2/8/100"})
-
-
-def migration(scenario="vmware_migration", choices=None, **work):
-    return with_work(replace(designed(scenario), migration=choices), **{"waves": WAVES} | work)
-
-
-@cache
-def memory_upgrade():
-    return more_memory(sound())
 
 
 def wave_days(plan, dates=MARCH):

@@ -10,8 +10,8 @@ from planner.engine.core.dates.project_dates import FinishedTask
 from planner.engine.documents.proposal.english.offered_work import offered_work
 from planner.engine.schema import MaintenanceWindow, TaskEdit
 from tests.change_plan.own_work import with_work
-from tests.change_plan.schedule.test_dates import MARCH, WAVES, memory_upgrade, migration
-from tests.documents.chapters.work.test_installers import proposal_for
+from tests.change_plan.schedule.dated_work import MARCH, WAVES, memory_upgrade, migration
+from tests.documents.chapters.work.sold_work import proposal_for
 
 LONG_WAVE = "move_vms.wave-2"
 TUESDAYS = MaintenanceWindow(days=("tuesday",), starts="19:00", hours=5)

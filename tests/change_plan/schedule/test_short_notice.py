@@ -11,7 +11,7 @@ from planner.cli import main
 from planner.engine import plan_json
 from planner.engine.change_plan import dated_tasks
 from tests.change_plan.own_work import with_work
-from tests.change_plan.schedule.test_dates import SATURDAYS, memory_upgrade
+from tests.change_plan.schedule.dated_work import SATURDAYS, memory_upgrade
 
 
 @pytest.fixture(scope="module")

@@ -10,11 +10,11 @@ from planner.engine import plan_json
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.schedule.waits import planned_trials
 from planner.engine.designer.changes.planned_changes import upgrade_windows
-from planner.engine.schema import MaintenanceWindow, OwnTask, TaskEdit
+from planner.engine.schema import OwnTask, TaskEdit
 from tests.change_plan.own_work import with_work
-from tests.change_plan.test_tasks import more_memory, sound
+from tests.change_plan.running_clusters import more_memory, sound
+from tests.change_plan.schedule.dated_work import SUNDAYS
 
-SUNDAYS = MaintenanceWindow(days=("sunday",), starts="06:00", hours=4, first_day="2027-03-01")
 WEEKENDS = replace(SUNDAYS, days=("saturday", "sunday"))
 
 

@@ -13,7 +13,7 @@ from planner.engine.designer.questions.volumes import volume_rows
 from planner.engine.recommendation import recommend
 from planner.engine.rules import Level, check
 from planner.web.design.storage.storage import StorageForm
-from tests.designer.test_client_facts import volumes
+from tests.designer.answering import volumes
 from tests.support.purchases import answered
 from tests.support.running import running_cluster
 

@@ -11,18 +11,15 @@ from planner.engine.designer.changes.corrected_changes import with_corrected_har
 from planner.engine.designer.changes.kept_or_new import with_kept_devices
 from planner.engine.designer.changes.planned_changes import replace_array, replace_servers
 from planner.engine.rules import check
-from tests.designer.changes.test_planned_changes import answer, assert_fits_beside_today, in_grid
-from tests.support.running import running_cluster
+from tests.designer.changes.editing import (
+    answer,
+    assert_fits_beside_today,
+    in_grid,
+    new_cluster,
+    old_cluster,
+)
 
 pytestmark = pytest.mark.slow
-
-
-def old_cluster(**answers):
-    return running_cluster(windows_server="2016", **answers)
-
-
-def new_cluster(**answers):
-    return answer(replace_servers(old_cluster(**answers)), windows_server="2025")
 
 
 def volume_names(plan):

@@ -5,17 +5,13 @@ from dataclasses import replace
 import pytest
 
 from planner.engine import plan_json
-from planner.engine.analysis.connections.port_numbers import ports_by_switch
 from planner.engine.analysis.new_cluster import is_new_cluster
 from planner.engine.core.editing.value_changes import changes
 from planner.engine.core.paths import PartIndex, replace_at, with_value
 from planner.engine.core.running.baseline import (
-    devices,
-    existing_device,
     retired_devices,
     start_change,
 )
-from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.changes.planned_changes import (
     ChangeError,
     add_node,
@@ -23,13 +19,17 @@ from planner.engine.designer.changes.planned_changes import (
     replace_servers,
     upgrade_windows,
 )
-from planner.engine.designer.design import as_entered, design
 from planner.engine.designer.networks.port_traffic import storage_nics
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.stages.servers import memory_fits, vcpus_fit
 from planner.engine.designer.stages.vms import vm_row
 from planner.engine.importers.cluster_report.as_read import new_plan
 from planner.engine.rules import Level, check
+from tests.designer.changes.editing import (
+    answer,
+    assert_fits_beside_today,
+    in_grid,
+)
 from tests.support.builders import example
 from tests.support.cluster_reports import parsed, report_of
 from tests.support.clusters import any_cluster, for_any_cluster, seeded
@@ -46,14 +46,6 @@ MAY_CHANGE = {
     "upgrade-windows": {"windows_server", "update_level"},
 }
 MORE_VMS = vm_row(name="ERP", count=12, vcpus=4, memory_gib=32, disk_gib=200)
-
-
-def answer(plan, **answers):
-    return change_answers(plan, answers_of(plan).given(**answers))
-
-
-def in_grid(plan, edited):
-    return design(plan, as_entered(plan, edited))
 
 
 def from_report(plan):
@@ -74,21 +66,6 @@ def changed_fields(plan):
 def faults(plan):
     findings = check(plan, stage="proposal").findings
     return {f.rule.id for f in findings if f.level in (Level.BLOCKER, Level.UNSUPPORTED)}
-
-
-def users_of_resources(plan):
-    """Map each address and switch port to what uses it."""
-    users = {placed.address: placed.subject for placed in plan.addresses}
-    for switch, ports in ports_by_switch(plan).items():
-        users |= {(switch, port.number): port.ends[0].subject for port in ports if port.number}
-    return users
-
-
-def assert_fits_beside_today(plan):
-    today, planned = users_of_resources(plan.baseline), users_of_resources(plan)
-    assert [key for key in today.keys() & planned.keys() if today[key] != planned[key]] == []
-    new_names = {device.name for device in devices(plan) if not existing_device(plan, device)}
-    assert new_names.isdisjoint(device.name for device in devices(plan.baseline))
 
 
 def check_change(today, change):

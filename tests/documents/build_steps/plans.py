@@ -111,3 +111,21 @@ def remedy(plan, key):
     """Return what the page for failed steps says about a step."""
     found = (each for each in remedies(plan) if each.key == key)
     return "\n".join(line for each in found for line in plain_lines(instructions(each.how)))
+
+
+def iscsi_plan(**changes):
+    return replace(read("iscsi-6node-2022"), **changes)
+
+
+def with_partner(*, automatic):
+    plan = iscsi_plan()
+    (first,) = plan.storage.arrays
+    source = replace(first, replicates_to="SAN02", automatic_failover=automatic)
+    arrays = (source, replace(first, name="SAN02"))
+    return replace(plan, storage=replace(plan.storage, arrays=arrays))
+
+
+def with_dhcp(plan):
+    networks = tuple(replace(each, dhcp="management" in each.purposes) for each in plan.networks)
+    cluster = replace(plan.cluster, addressing="dhcp", addresses=())
+    return replace(plan, networks=networks, cluster=cluster)

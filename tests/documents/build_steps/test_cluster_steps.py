@@ -11,7 +11,7 @@ from planner.engine.documents.build_steps.script_folder import script_folder
 from planner.engine.documents.build_steps.step_list import step_data
 from planner.engine.schema import RecoveryGroup
 from tests.documents.build_steps.plans import by_key, of_version, read
-from tests.documents.build_steps.test_scripts import cmdlets
+from tests.documents.build_steps.script_calls import cmdlets
 from tests.documents.corpus import for_every_plan, plan_named, random_answers
 from tests.support.edits import edited
 

@@ -10,7 +10,8 @@ from planner.engine.diagrams.ethernet import ethernet_topology
 from planner.engine.documents.acceptance.rounds import acceptance_rounds
 from planner.engine.documents.chapters.work.migration_schedule import migration_schedule
 from planner.engine.documents.content.blocks import Table
-from tests.documents.build_steps.test_kept_hosts import listed, site_named, text_of
+from tests.documents.build_steps.kept_sites import site_named, text_of
+from tests.documents.build_steps.plans import listed
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named
 from tests.support.kept_hosts import HOST, one_kept_host, with_older_guests

@@ -17,7 +17,7 @@ from planner.engine.rules import check
 from planner.services.plans.saving import create_plan
 from tests.designs import DESIGNS
 from tests.documents.build_steps.plans import by_key, printed, read, upgraded, with_tpm
-from tests.documents.chapters.configuration.test_array_designs import on_nodes
+from tests.documents.chapters.array_designs import on_nodes
 from tests.documents.conftest import INFO
 
 ISCSI, POOLED = read("iscsi-2node-2025"), read("s2d-4node-2022")

@@ -14,7 +14,7 @@ from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.proposal.english.offered_work import offered_work
 from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.rules import check
-from tests.change_plan.schedule.test_dates import MARCH
+from tests.change_plan.schedule.dated_work import MARCH
 from tests.support.kept_hosts import (
     HOST,
     one_kept_host,

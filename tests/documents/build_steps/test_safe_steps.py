@@ -13,20 +13,8 @@ from planner.engine.documents.chapters.configuration.iscsi_sessions import (
 )
 from planner.engine.schema import Vm, Volume
 from planner.engine.vm_moves.methods import METHODS, method_for
-from tests.documents.build_steps.plans import by_key, read
+from tests.documents.build_steps.plans import by_key, iscsi_plan, with_partner
 from tests.documents.corpus import for_every_plan, plan_named, texts_of
-
-
-def iscsi_plan(**changes):
-    return replace(read("iscsi-6node-2022"), **changes)
-
-
-def with_partner(*, automatic):
-    plan = iscsi_plan()
-    (first,) = plan.storage.arrays
-    source = replace(first, replicates_to="SAN02", automatic_failover=automatic)
-    arrays = (source, replace(first, name="SAN02"))
-    return replace(plan, storage=replace(plan.storage, arrays=arrays))
 
 
 def test_lun_of_an_active_active_pair_has_the_paths_to_both_arrays():

@@ -36,7 +36,7 @@ from planner.engine.schema import Interface, Network, Vm
 from tests.documents.build_steps.plans import by_key, printed, read
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named, texts_of
-from tests.project.test_text_stays_text import no_pictures
+from tests.documents.proposal.reading import no_pictures
 from tests.support.builders import a_node
 
 DANGEROUS = re.compile(

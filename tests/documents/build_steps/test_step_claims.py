@@ -9,17 +9,11 @@ from planner.engine.documents.build_steps.storage.storage_data import mpio_data
 from planner.engine.documents.build_workbook.vm_sheets import vms
 from planner.engine.documents.chapters.operations.operation import duties
 from planner.engine.schema import Vm
-from tests.documents.build_steps.plans import by_key, of_version, read, remedy
+from tests.documents.build_steps.plans import by_key, of_version, read, remedy, with_dhcp
 from tests.documents.corpus import for_every_plan, plan_named
 
 PLAN = read("iscsi-2node-2025")
 MANUAL_WORK = ("yourself", "manually", "MAC address range", "ask the", "Ask the")
-
-
-def with_dhcp(plan):
-    networks = tuple(replace(each, dhcp="management" in each.purposes) for each in plan.networks)
-    cluster = replace(plan.cluster, addressing="dhcp", addresses=())
-    return replace(plan, networks=networks, cluster=cluster)
 
 
 def with_policy(policy):

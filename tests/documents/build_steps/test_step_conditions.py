@@ -13,8 +13,15 @@ from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.content.steps import StepBlock
 from planner.engine.schema import Vm, VmNic
 from tests.designs import DESIGNS
-from tests.documents.build_steps.plans import by_key, of_version, printed, read, remedy
-from tests.documents.build_steps.test_safe_steps import iscsi_plan, with_partner
+from tests.documents.build_steps.plans import (
+    by_key,
+    iscsi_plan,
+    of_version,
+    printed,
+    read,
+    remedy,
+    with_partner,
+)
 from tests.documents.corpus import plan_named
 from tests.support.edits import edited
 

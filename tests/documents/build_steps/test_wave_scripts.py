@@ -14,7 +14,7 @@ from planner.engine.documents.change_steps import way_back_steps
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.work import work_stages
 from planner.engine.schema.migration import VmSource
-from tests.change_plan.new_cluster.test_move_defaults import new_servers
+from tests.change_plan.new_cluster.moves import new_servers
 from tests.documents.replacements import REPLACEMENTS, replacement
 from tests.support.kept_hosts import HOST, one_kept_host, three_esxi_hosts
 

@@ -16,8 +16,7 @@ from planner.engine.documents.change_chapters.team_sheets import team_sheets
 from planner.engine.documents.content.blocks import Table
 from planner.engine.recommendation import recommend
 from planner.engine.schema import OwnTask, OwnWork
-from tests.change_plan.test_connections import answered
-from tests.change_plan.test_tasks import sound
+from tests.change_plan.running_clusters import answered, sound
 from tests.documents.conftest import INFO
 from tests.recommendation.designs import client_cluster
 from tests.support.edits import edited

@@ -9,12 +9,12 @@ from planner.engine.core.paths import path
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.change_chapters.team_sheets import team_sheets as change_sheets
 from planner.engine.documents.chapters.work.prerequisites import team_sheets
-from planner.engine.documents.content.blocks import Panels, Table
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.open_questions.placeholders import ADDRESSES
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.materials import OWNED
-from tests.documents.proposal.test_promises import INFO
+from tests.documents.build_workbook.reading import column
+from tests.documents.proposal.texts import INFO
 from tests.support.purchases import answered, client_hardware
 
 
@@ -22,20 +22,6 @@ def sheet(team, **answers):
     plan = quick_start(answers)
     sections = team_sheets(plan, DocumentInfo(made_on="2026-12-28"))
     return next(section.body for section in sections if team in section.title)
-
-
-def column(blocks, label):
-    """Return the texts under a header in all tables, with "blank" for a line to write on."""
-    texts = []
-    for block in blocks:
-        if isinstance(block, Panels):
-            texts += column(block.panels[0].body, label)
-        elif isinstance(block, Table):
-            rows = (
-                row for index, row in enumerate(block.labeled_rows) if index not in block.groups
-            )
-            texts += [cell.text or cell.kind for row in rows for name, cell in row if name == label]
-    return texts
 
 
 def test_network_sheet_has_every_mtu_vlan_and_speed_or_a_blank():

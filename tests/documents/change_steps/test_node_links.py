@@ -3,7 +3,7 @@
 from planner.engine.change_plan import change_plan
 from planner.engine.documents.change_steps import task_steps
 from planner.engine.recommendation import recommend
-from tests.recommendation.test_link_speeds import pair
+from tests.recommendation.running_clusters import pair
 
 
 def test_steps_of_the_first_node_need_no_link_on_its_direct_ports():

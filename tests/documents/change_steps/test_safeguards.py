@@ -19,19 +19,12 @@ from planner.engine.documents.change_chapters.team_sheets import team_sheets
 from planner.engine.documents.change_chapters.team_values import addresses
 from planner.engine.documents.change_steps import task_steps, way_back_steps
 from planner.engine.documents.content.blocks import Table
-from planner.engine.documents.printing import build_plan_document
 from planner.engine.recommendation import recommend
 from tests.documents.change_steps.changes import change, pool, sound
-from tests.documents.change_steps.test_steps import assert_in_order, text_of
+from tests.documents.change_steps.reading import assert_in_order, first_page, printed, text_of
 from tests.documents.conftest import INFO
-from tests.documents.corpus import texts_of
 from tests.support.projects import with_node
 from tests.support.running import running_cluster
-
-
-def printed(plan, *kinds):
-    tasks = [task for task in change_plan(plan).tasks if task.kind in kinds]
-    return text_of(step for task in tasks for step in task_steps(plan, task))
 
 
 def test_real_vms_run_on_the_new_servers_before_the_first_eviction():
@@ -142,10 +135,6 @@ def test_sheet_keeps_every_address_of_a_node_on_one_subnet():
 
     listed = ", ".join(addresses(plan).values()).split(", ")
     assert set(listed) == {link.address for node in plan.nodes for link in node.interfaces}
-
-
-def first_page(plan):
-    return " ".join(" ".join(texts_of(build_plan_document(plan, INFO, "summary"))).split())
 
 
 @cache

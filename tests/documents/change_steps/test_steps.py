@@ -13,10 +13,10 @@ from planner.engine.core.running.baseline import start_change, with_baseline
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.change_steps import task_steps, way_back_steps
 from planner.engine.documents.change_steps.procedures import PROCEDURES
-from planner.engine.documents.content.steps import plain_lines
 from planner.engine.schema import Switch
 from tests.documents.build_steps.printed_commands import exists, printed_cmdlets
 from tests.documents.change_steps.changes import CHANGES, change, sound
+from tests.documents.change_steps.reading import assert_in_order, text_of
 from tests.support.blanks import blank_values
 
 
@@ -32,18 +32,8 @@ def all_steps(plan):
     ]
 
 
-def text_of(found):
-    return "\n".join(line for step in found for line in plain_lines(step.body))
-
-
 def text(name, kind, write=task_steps):
     return text_of(write(change(name), first_task(change(name), kind)))
-
-
-def assert_in_order(printed, *phrases):
-    for phrase in phrases:
-        assert phrase in printed
-        printed = printed.partition(phrase)[2]
 
 
 def test_every_kind_of_task_has_a_procedure():

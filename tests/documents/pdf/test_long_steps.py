@@ -8,7 +8,7 @@ from pypdf import PdfReader
 from planner.engine.documents.content.blocks import Callout, Section, Text
 from planner.engine.documents.content.steps import Checklist, Commands, StepBlock
 from planner.engine.documents.printing import build_plan_document
-from tests.documents.chapters.work.test_folded_tasks import more_memory
+from tests.documents.chapters.work.repeated_tasks import more_memory
 from tests.documents.conftest import INFO
 
 PARAGRAPH = "Check the value. " * 17

@@ -23,7 +23,7 @@ from planner.services.documents import exports, production
 from planner.services.documents.exports import ExportOptions
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
-from tests.documents.test_content import a_document
+from tests.documents.every_block import a_document
 from tests.support.builders import a_plan
 
 pytestmark = pytest.mark.everyday

@@ -24,7 +24,7 @@ from planner.engine.documents.content.blocks import (
 from planner.engine.documents.optional_chapters import PARTS
 from planner.engine.documents.pdf.typesetter import ForbiddenFetchError
 from tests.documents.conftest import RARELY_PRINTED, example
-from tests.documents.test_content import a_document
+from tests.documents.every_block import a_document
 from tests.support.builders import EXAMPLES
 from tests.support.generated import select_cases
 

@@ -12,12 +12,11 @@ from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.schema import Price
 from planner.engine.schema import OwnWork, TaskEdit
+from tests.documents.proposal.jobs import migration, repair, replacement, with_named_vms
+from tests.documents.proposal.owned_clusters import first_table, improved, prepared
 from tests.documents.proposal.reading import plain
-from tests.documents.proposal.test_first_page import migration, repair, replacement, with_named_vms
-from tests.documents.proposal.test_migration_tasks import moving
-from tests.documents.proposal.test_own_tasks import SUNDAYS, client_page, with_work
-from tests.documents.proposal.test_promises import INFO
-from tests.documents.proposal.test_running_cluster import first_table, improved, prepared
+from tests.documents.proposal.scheduled_work import SUNDAYS, client_page, moving, with_work
+from tests.documents.proposal.texts import INFO
 from tests.support.offers import offer_for
 
 pytestmark = pytest.mark.slow

@@ -12,12 +12,8 @@ from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.schema import Duties, Option, Situation
 from planner.engine.rules import RULES
 from tests.documents.conftest import example
-from tests.documents.proposal.test_promises import INFO, sections, sixty_vms, text_of
+from tests.documents.proposal.texts import INFO, sections, sixty_vms, text_of, whole
 from tests.support.offers import offer_for
-
-
-def whole(found):
-    return text_of(*(block for body in found.values() for block in body))
 
 
 def test_extended_security_updates_are_not_offered_as_a_way_out_after_they_have_ended():

@@ -19,7 +19,7 @@ from planner.engine.offers import offer_json
 from planner.engine.offers.schema import Question
 from planner.engine.rules import check
 from planner.engine.schema import TaskEdit
-from tests.recommendation.test_guesses import printed, running
+from tests.recommendation.running_clusters import printed, running
 from tests.support.guessed_jobs import INFO, proposal_of
 from tests.support.kept_hosts import one_kept_host
 

@@ -15,7 +15,7 @@ from planner.engine.offers import offer_json
 from planner.engine.offers.clusters import plan_of_clusters
 from planner.engine.rules import Level, check
 from planner.engine.schema import OtherServer
-from tests.documents.proposal.test_promises import INFO, text_of
+from tests.documents.proposal.texts import INFO, text_of
 from tests.support.offers import offer_for
 from tests.support.requests import (
     by_option,

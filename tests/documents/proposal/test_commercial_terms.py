@@ -7,10 +7,8 @@ import openpyxl
 import pytest
 
 from planner.engine.documents.content.blocks import Definitions, Table
-from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.proposal.english.order import terms
 from planner.engine.documents.proposal.english.pieces import name_for_client
-from planner.engine.documents.proposal.english.scope import with_scope
 from planner.engine.documents.proposal.english.standard_texts import TEXTS
 from planner.engine.documents.proposal.english.words import amount
 from planner.engine.documents.proposal.preparation import document, prepare, price_workbook
@@ -18,15 +16,11 @@ from planner.engine.offers import offer_json
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.payments import amounts
 from planner.engine.offers.prices import lines_of, sums, total
-from planner.engine.offers.schema import Buyer, Duties, Offer, Option, Price, Provider, Term
+from planner.engine.offers.schema import Buyer, Duties, Offer, Provider, Term
 from planner.engine.schema import Quorum, Vm, Witness
-from tests.support.builders import a_node, a_plan, example
-from tests.support.guessed_jobs import facts_of
-from tests.support.offers import offer_for
+from tests.documents.proposal.terms import INFO, ONE, TWO, line, prepared, scope
+from tests.support.builders import a_node, a_plan
 
-INFO = DocumentInfo(made_on="2026-12-22")
-ONE = {"A": example("iscsi-2node-2025")}
-TWO = {**ONE, "B": example("s2d-4node-2022")}
 WINDOWS = Vm(name="app01", guest_os="Windows Server 2022")
 CLOUD = Quorum(witness=Witness(type="cloud"))
 EVERYTHING = a_plan(
@@ -54,16 +48,6 @@ COVERED = {
 }
 
 
-def line(name, group="hardware", cents=100_000, keys="A", **more):
-    quantity = dict.fromkeys(keys, 1)
-    return Price(group=group, name=name, unit_price_cents=cents, quantity=quantity, **more)
-
-
-def prepared(plans, *lines, **changes):
-    offer = offer_for(plans)
-    return prepare(replace(offer, prices=(*offer.prices, *lines), **changes), plans, INFO)
-
-
 def section(found, start):
     (body,) = (e.body for e in document(found, INFO).sections if e.title.startswith(start))
     return body
@@ -72,13 +56,6 @@ def section(found, start):
 def rows(body):
     tables = (each for each in body if isinstance(each, Table))
     return [[cell.text.replace("\xa0", " ") for cell in row] for e in tables for row in e.rows]
-
-
-def scope(plans, *lines, **changes):
-    options = tuple(Option(key=key) for key in plans)
-    offer = Offer(**{"options": options, "prices": lines, "exclusions": TEXTS.exclusions} | changes)
-    offer = with_scope(offer, facts_of(plans))
-    return [*offer.assumptions, *offer.exclusions]
 
 
 def phrases_in(texts):

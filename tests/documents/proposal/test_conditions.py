@@ -17,8 +17,7 @@ from planner.engine.offers.schema import Contact, Option, Provider
 from planner.engine.rules import check
 from planner.engine.schema import RecoveryGroup, Requirement
 from tests.documents.conftest import example
-from tests.documents.proposal.test_buyer_figures import whole
-from tests.documents.proposal.test_promises import INFO, sections, sixty_vms, text_of
+from tests.documents.proposal.texts import INFO, sections, sixty_vms, text_of, whole
 from tests.support.offers import TODAY, offer_for
 
 PLAN = example("iscsi-2node-2025")

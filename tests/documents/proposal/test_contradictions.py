@@ -16,8 +16,8 @@ from planner.engine.offers.schema import Offer, Option, Price
 from planner.engine.recommendation import recommend
 from planner.engine.schema import MaintenanceWindow, OwnWork
 from planner.services.offers.quantities import with_change
-from tests.documents.proposal.test_promises import text_of
-from tests.documents.proposal.test_running_cluster import improved, prepared, today
+from tests.documents.proposal.owned_clusters import improved, prepared, today
+from tests.documents.proposal.texts import text_of
 from tests.support.projects import a_running_project, with_node
 from tests.support.running import running_cluster
 

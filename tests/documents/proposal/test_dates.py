@@ -18,12 +18,12 @@ from planner.services.offers.page_content import load_released_proposal
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.project_dates import project_dates
-from tests.documents.proposal.test_own_tasks import SUNDAYS, client_page, each_task, with_work
-from tests.documents.proposal.test_promises import sections, text_of
-from tests.documents.proposal.test_running_cluster import prepared, today
+from tests.documents.proposal.owned_clusters import prepared, today
+from tests.documents.proposal.scheduled_work import SUNDAYS, client_page, each_task, with_work
+from tests.documents.proposal.texts import sections, text_of
 from tests.support.builders import example
 from tests.support.projects import a_running_project, release
-from tests.web.proposal.test_commitments import edited
+from tests.web.proposal.passages import edited
 
 pytestmark = pytest.mark.slow
 

@@ -17,7 +17,7 @@ from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Offer, Option
 from planner.engine.schema import MaintenanceWindow, OwnWork, TaskEdit
 from planner.services.offers.quantities import with_change, with_option
-from tests.change_plan.test_repairs import more_memory
+from tests.change_plan.running_clusters import more_memory_despite
 from tests.support.faults import NODE_DOWN
 
 PREPARATION, _, IMPLEMENTATION, _ = CHANGE_PHASES
@@ -27,7 +27,7 @@ TODAY = date(2026, 12, 28)
 def in_windows(day="saturday", starts="20:00", hours=2):
     """Return a change with two tasks that each fill a short window, and a validation."""
     window = MaintenanceWindow(days=(day,), starts=starts, hours=hours)
-    return replace(more_memory(), work=OwnWork(window=window))
+    return replace(more_memory_despite(), work=OwnWork(window=window))
 
 
 @pytest.mark.parametrize(("hours", "days"), [(2, 1.5), (8, 1)])
@@ -44,7 +44,7 @@ def test_days_of_several_clusters_add_up():
 @pytest.mark.parametrize(("done_by", "days"), [(None, 1), ("The vendor", 0.5)])
 def test_repair_is_billed_with_the_preparation_unless_others_do_it(done_by, days):
     edit = TaskEdit(name="repair.node_down", done_by=done_by)
-    plan = replace(more_memory(NODE_DOWN), work=OwnWork(edits=(edit,)))
+    plan = replace(more_memory_despite(NODE_DOWN), work=OwnWork(edits=(edit,)))
 
     assert suggested_days(PREPARATION, plan) == days
 
@@ -73,7 +73,7 @@ def test_daytime_window_costs_the_second_rate_when_it_falls_on_a_weekend(first_d
     window = MaintenanceWindow(
         days=("monday", "tuesday", "saturday"), starts="10:00", hours=2, first_day=first_day
     )
-    plan = replace(more_memory(), work=OwnWork(window=window))
+    plan = replace(more_memory_despite(), work=OwnWork(window=window))
     offer = Offer(prices=(), day_rate_cents=1000, after_hours_rate_cents=1600)
 
     offer = complete_offer(offer, {"A": plan}, TODAY, LANGUAGES["en"].texts)

@@ -2,9 +2,9 @@
 
 from planner.engine.core.text.formatting import gbps
 from planner.engine.recommendation import recommend
-from tests.documents.proposal.test_promises import sections
-from tests.documents.proposal.test_running_cluster import first_table
-from tests.recommendation.test_link_speeds import pair
+from tests.documents.proposal.owned_clusters import first_table
+from tests.documents.proposal.texts import sections
+from tests.recommendation.running_clusters import pair
 
 
 def test_first_page_compares_the_live_migration_speeds():

@@ -15,7 +15,7 @@ from planner.engine.documents.proposal.failure_lines import failure_lines
 from planner.engine.documents.proposal.failures import open_places
 from planner.engine.rules import check
 from tests.analysis.failures.designs import pool, with_arrays
-from tests.analysis.failures.test_common_designs import non_uniform, virtual_san
+from tests.analysis.sample_clusters import non_uniform, virtual_san
 from tests.designs import DESIGNS
 from tests.support.builders import example
 

@@ -1,49 +1,27 @@
 """Tests that the first page says why, what, when, for how long, and what the price covers."""
 
 from dataclasses import replace
-from functools import cache
 
 import pytest
 
-import clusterwright
 from planner.engine.change_plan import change_plan
 from planner.engine.core.text.formatting import date, hours
 from planner.engine.documents.content.blocks import Bullets, Table
 from planner.engine.documents.proposal.english.task_phrases import describe_effect
 from planner.engine.documents.proposal.preparation import document, prepare
 from planner.engine.documents.proposal.work_periods import work_periods
-from planner.engine.schema import MigrationChoices
 from planner.services.offers.page_content import ProposalContent
+from tests.documents.proposal.jobs import migration, repair, replacement, with_named_vms
+from tests.documents.proposal.owned_clusters import first_table, improved, prepared
 from tests.documents.proposal.reading import plain
-from tests.documents.proposal.test_migration_tasks import SATURDAYS, moving, rows_of
-from tests.documents.proposal.test_own_tasks import SUNDAYS, client_page, own_task, with_work
-from tests.documents.proposal.test_pages import pages
-from tests.documents.proposal.test_promises import INFO, sections, text_of
-from tests.documents.proposal.test_running_cluster import first_table, improved, prepared, today
-from tests.support.faults import WITNESS
+from tests.documents.proposal.scheduled_work import (
+    client_page,
+    rows_of,
+)
+from tests.documents.proposal.texts import INFO, pages, sections, text_of
 from tests.support.offers import offer_for
 
 pytestmark = pytest.mark.slow
-
-
-@cache
-def repair():
-    outage = own_task(downtime="all", minutes=150, done_by="Litware")
-    plan = with_work(window=SUNDAYS, additions=outage)
-    return replace(plan, baseline=replace(plan.baseline, observed=(WITNESS,)))
-
-
-@cache
-def replacement():
-    server = "Dell PowerEdge R630, 2 x Intel Xeon E5-2697 v3, 384 GB"
-    old = today(windows_server="2016 datacenter", servers=None, nodes=2, server=server)
-    return clusterwright.changes(old, replace=["servers", "array"], windows_server="2025").plan
-
-
-@cache
-def migration(ends_on="2027-02-28", largest_gib=3000):
-    plan = moving(vms=f"20 x 2/8/200, 1 x 4/16/{largest_gib}")
-    return replace(plan, work=SATURDAYS, migration=MigrationChoices(vmware_ends_on=ends_on))
 
 
 def schedule_of(blocks):
@@ -120,14 +98,6 @@ def test_points_to_check_are_a_list():
     (points,) = (block for block in client_page(improved()).changes if isinstance(block, Bullets))
 
     assert len(points.items) == len(change_plan(improved()).confirmations)
-
-
-def with_named_vms(count):
-    names = (f"app-{letter}x" for letter in "abcdefghijklmnopqrstu"[:count])
-    plan = moving()
-    return replace(
-        plan, assumed=(), vms=tuple(replace(plan.vms[0], name=name, count=1) for name in names)
-    )
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,6 @@
 
 import re
 from dataclasses import replace
-from functools import cache
 
 import pytest
 
@@ -16,7 +15,6 @@ from planner.engine.documents.proposal.build_days import build_days, missing_day
 from planner.engine.documents.proposal.change_days import phase_visits
 from planner.engine.documents.proposal.english.kept_hosts import task_notes
 from planner.engine.documents.proposal.english.licenses import FULLER_HOSTS
-from planner.engine.documents.proposal.english.offered_work import offered_work
 from planner.engine.documents.proposal.preparation import remarks
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.phases import PHASES
@@ -24,22 +22,18 @@ from planner.engine.offers.schema import Migration, MoveWave, Offer, Scope
 from planner.engine.schema import TaskEdit
 from planner.engine.vmware.listed_waves import listed_waves
 from tests.change_plan.migrations import with_work
-from tests.documents.proposal.test_own_tasks import client_page
-from tests.documents.proposal.test_promises import INFO, sections, text_of
-from tests.documents.proposal.test_running_cluster import prepared
-from tests.support.kept_hosts import HOST, one_kept_host, standalone_hosts, three_esxi_hosts
+from tests.documents.proposal.jobs import esxi, standalone, work_of
+from tests.documents.proposal.owned_clusters import prepared
+from tests.documents.proposal.scheduled_work import client_page
+from tests.documents.proposal.texts import INFO, sections, text_of
+from tests.support.kept_hosts import HOST, one_kept_host, standalone_hosts
 
 DESIGN, _, BUILD, MIGRATION, _ = PHASES
-standalone, esxi = cache(one_kept_host), cache(three_esxi_hosts)
 both_sites = pytest.mark.parametrize("site", [standalone, esxi], ids=["standalone", "esxi"])
 
 
 def dated(plan):
     return dated_tasks(plan, prepared(plan).proposal.task_dates)
-
-
-def work_of(plan):
-    return offered_work(prepared(plan).proposal, "A")
 
 
 @both_sites

@@ -9,7 +9,7 @@ from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.proposal.edits.passages import list_passages
 from planner.engine.documents.proposal.preparation import prepare, suggested_document
 from tests.change_plan.replacements import offline_move
-from tests.change_plan.schedule.test_dates import SATURDAYS, memory_upgrade, migration
+from tests.change_plan.schedule.dated_work import SATURDAYS, memory_upgrade, migration
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts
 from tests.support.offers import offer_for
 

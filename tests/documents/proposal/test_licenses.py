@@ -10,7 +10,7 @@ from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers import offer_json
 from planner.engine.offers.prices import lines_of, sums
 from planner.engine.offers.schema import Price
-from tests.documents.proposal.test_promises import INFO, text_of
+from tests.documents.proposal.texts import INFO, text_of
 from tests.support.licenses import ASSURED, changed, cluster, owning, running
 from tests.support.offers import CENTS, offer_for
 from tests.support.purchases import sale_of

@@ -5,8 +5,8 @@ from dataclasses import replace
 from planner.engine.core.paths import map_parts
 from planner.engine.designer.changes.planned_changes import add_node
 from tests.documents.change_steps.changes import sound
-from tests.documents.proposal.test_promises import sections
-from tests.documents.proposal.test_running_cluster import first_table
+from tests.documents.proposal.owned_clusters import first_table
+from tests.documents.proposal.texts import sections
 
 
 def test_lost_redundancy_is_put_down_to_the_rewiring_and_not_the_added_server():

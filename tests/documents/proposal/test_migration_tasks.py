@@ -2,7 +2,6 @@
 
 import random
 from dataclasses import replace
-from functools import cache
 
 import pytest
 
@@ -10,7 +9,6 @@ from planner import cli
 from planner.engine import plan_json
 from planner.engine.change_plan import dated_clusters, dated_tasks
 from planner.engine.core.text.formatting import hours
-from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.content.blocks import Table
 from planner.engine.documents.proposal.dated_work import with_dated_phases
 from planner.engine.documents.proposal.english.migration import migration
@@ -20,28 +18,17 @@ from planner.engine.offers import offer_json
 from planner.engine.offers.clauses import Clause
 from planner.engine.offers.clusters import plan_of_clusters
 from planner.engine.offers.schema import Migration, MoveWave, Offer, Phase, Scope
-from planner.engine.schema import Application, MaintenanceWindow, MigrationChoices, OldHost, OwnWork
+from planner.engine.schema import Application, MigrationChoices, OldHost
 from tests.change_plan.migrations import vm
+from tests.documents.proposal.owned_clusters import prepared
 from tests.documents.proposal.reading import word_text
-from tests.documents.proposal.test_own_tasks import client_page
-from tests.documents.proposal.test_promises import INFO, sections, text_of
-from tests.documents.proposal.test_running_cluster import prepared
+from tests.documents.proposal.scheduled_work import SATURDAYS, client_page, moving, rows_of
+from tests.documents.proposal.texts import INFO, sections, text_of
 from tests.support.offers import TODAY, offer_for
-
-SATURDAYS = OwnWork(window=MaintenanceWindow(days=("saturday",), starts="20:00", hours=4))
-
-
-@cache
-def moving(scenario="vmware_migration", vms="12 x 2/8/200"):
-    return quick_start({"scenario": scenario, "nodes": 3, "storage": "iSCSI, 30 TB", "vms": vms})
 
 
 def task_tables(proposal):
     return [block for block in migration(proposal) if isinstance(block, Table)]
-
-
-def rows_of(table):
-    return [[cell.text for cell in row] for row in table.rows]
 
 
 @pytest.mark.parametrize(

@@ -3,8 +3,7 @@
 from dataclasses import replace
 
 from planner.engine.designer.quick_start import quick_start
-from tests.documents.proposal.test_buyer_figures import whole
-from tests.documents.proposal.test_promises import sections
+from tests.documents.proposal.texts import sections, whole
 
 
 def proposal_with_unsized_vm(**answers):

@@ -8,9 +8,9 @@ from planner.engine.documents.proposal.english.words import money, sentence
 from planner.engine.offers.options import without_options
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Offer, Option
-from tests.documents.proposal.test_commercial_terms import TWO, line, prepared
-from tests.documents.proposal.test_promises import sections, sixty_vms, text_of
-from tests.documents.proposal.test_worst_cases import with_memory
+from tests.documents.proposal.jobs import with_memory
+from tests.documents.proposal.terms import TWO, line, prepared
+from tests.documents.proposal.texts import sections, sixty_vms, text_of
 from tests.support.offers import offer_for
 
 

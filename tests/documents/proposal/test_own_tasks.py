@@ -8,40 +8,23 @@ import pytest
 from planner.engine.change_plan import change_plan
 from planner.engine.documents.content.blocks import Signatures
 from planner.engine.documents.proposal.english.offered_work import offered_work
-from planner.engine.documents.proposal.english.publishing import offer_to_publish
-from planner.engine.documents.proposal.proposal import Proposal
 from planner.engine.importers.dates import read_date
-from planner.engine.offers import offer_json
-from planner.engine.schema import MaintenanceWindow, OwnTask, OwnWork, TaskEdit
-from planner.services.offers.page_content import ProposalContent
-from tests.documents.proposal.test_promises import sections, text_of
-from tests.documents.proposal.test_running_cluster import improved, prepared
+from planner.engine.schema import TaskEdit
+from tests.documents.proposal.owned_clusters import improved, prepared
+from tests.documents.proposal.scheduled_work import (
+    SUNDAYS,
+    client_page,
+    each_task,
+    own_task,
+    with_work,
+)
+from tests.documents.proposal.texts import sections, text_of
 
 pytestmark = pytest.mark.slow
-
-SUNDAYS = MaintenanceWindow(days=("sunday",), starts="06:00", hours=4)
-
-
-def with_work(**work):
-    return replace(improved(), work=OwnWork(**work))
-
-
-def each_task(**values):
-    return tuple(TaskEdit(name=task.key, **values) for task in change_plan(improved()).tasks)
-
-
-def own_task(**values):
-    return (OwnTask(name="Zone {fabric}", after=change_plan(improved()).tasks[1].key, **values),)
 
 
 def implementation(plan, **values):
     return prepared(plan, **values).proposal.phases[-2]
-
-
-def client_page(plan):
-    proposal = prepared(plan).proposal
-    offer = offer_json.loads(offer_json.dumps(offer_to_publish(proposal)))
-    return ProposalContent(Proposal(offer, proposal.facts, is_published=True))
 
 
 def test_edited_durations_and_own_tasks_are_billed():

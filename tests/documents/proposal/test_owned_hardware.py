@@ -22,7 +22,7 @@ from planner.engine.offers.prices import sums, total
 from planner.engine.offers.schema import Offer, Price
 from planner.engine.schema import Requirement
 from planner.web.design.review.hardware_changes import describe_hardware
-from tests.documents.proposal.test_promises import INFO
+from tests.documents.proposal.texts import INFO
 from tests.support.builders import example
 from tests.support.kept_hosts import standalone_hosts
 from tests.support.offers import HARDWARE, offer_for

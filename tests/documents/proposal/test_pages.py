@@ -14,7 +14,7 @@ from planner.engine.documents.proposal.preparation import document, prepare
 from planner.engine.offers.schema import Price
 from planner.engine.recommendation import recommend
 from planner.engine.rules import check
-from tests.documents.proposal.reading import plain
+from tests.documents.proposal.texts import pages
 from tests.support.builders import EXAMPLES, example
 from tests.support.offers import offer_for
 from tests.support.running import running_cluster
@@ -36,11 +36,6 @@ def prepared(keys, *names):
     found = prepare(offer_for(plans), plans, INFO)
     assert found.obstacles == ()
     return found
-
-
-def pages(pdf):
-    with pypdfium2.PdfDocument(pdf) as printed:
-        return [plain(page.get_textpage().get_text_range()) for page in printed]
 
 
 def assert_no_orphan_page(setter, found):

@@ -14,7 +14,7 @@ from planner.engine.offers.schema import Price, Term
 from planner.engine.offers.stored_texts import clause_of
 from planner.engine.schema import Hba, Nic, Node
 from tests.documents.conftest import example
-from tests.documents.proposal.test_promises import INFO, sections, text_of
+from tests.documents.proposal.texts import INFO, sections, text_of
 from tests.support.offers import offer_for
 
 PLANS = {"A": example("iscsi-2node-2025")}

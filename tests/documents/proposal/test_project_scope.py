@@ -14,9 +14,8 @@ from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.offers.phases import ASSESSMENT_PHASES, MIGRATION
 from planner.engine.offers.schema import Duties, Migration, Offer, Phase, Price, Situation, Term
 from tests.documents.conftest import example
-from tests.documents.proposal.test_buyer_figures import whole
-from tests.documents.proposal.test_commercial_terms import prepared
-from tests.documents.proposal.test_promises import sections, sixty_vms, text_of
+from tests.documents.proposal.terms import prepared
+from tests.documents.proposal.texts import sections, sixty_vms, text_of, whole
 from tests.support.running import running_cluster
 
 pytestmark = pytest.mark.slow

@@ -9,11 +9,8 @@ import pytest
 
 from planner.engine.analysis.failures import Component, simulate_failure
 from planner.engine.analysis.failures.effects import OUTAGE
-from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.content.blocks import Figure, Table
-from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.proposal.english.standard_texts import TEXTS
-from planner.engine.documents.proposal.preparation import document, prepare
 from planner.engine.offers.move_costs import YEARLY, move_costs
 from planner.engine.offers.schedule import with_default_weeks
 from planner.engine.offers.schema import Migration, MoveWave, Offer, Price, Situation
@@ -21,10 +18,9 @@ from planner.engine.schema import Quorum, Witness
 from planner.engine.vm_moves.methods import METHODS
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.conftest import example
-from tests.documents.corpus import FIRST, NAMES, plan_named, texts_of
-from tests.support.offers import offer_for
+from tests.documents.corpus import FIRST, NAMES, plan_named
+from tests.documents.proposal.texts import INFO, sections, sixty_vms, text_of
 
-INFO = DocumentInfo(made_on="2026-12-23")
 DESCRIPTIVE = ("", "Proposed solution", "Resilience and capacity")
 SAMPLED_NODES = 2  # from each end of the list, which keeps the number of pairs small
 
@@ -35,30 +31,11 @@ def for_every_solution(test):
     return pytest.mark.sampled(len(FIRST))(pytest.mark.parametrize("name", names)(test))
 
 
-def sections(plans, info=INFO, **changes):
-    """Return a proposal's blocks by section title, for one plan or a dict of plans by option."""
-    plans = plans if isinstance(plans, dict) else {"A": plans}
-    made = document(prepare(replace(offer_for(plans), **changes), plans, info), info)
-    return {each.title: each.body for each in made.sections}
-
-
-def text_of(*blocks):
-    """Return the text of blocks, including the alt text of their charts."""
-    alts = (each.alt for each in blocks if isinstance(each, Figure))
-    return re.sub(r"\s+", " ", " ".join((*texts_of(blocks), *alts)))
-
-
 @cache
 def description_of(name):
     found = sections(plan_named(name), questions=())
     plan = (block for block in found["Project plan"] if isinstance(block, Table))
     return text_of(*(block for title in DESCRIPTIVE for block in found[title]), *plan)
-
-
-def sixty_vms(**answers):
-    return quick_start(
-        {"nodes": 3, "storage": "iSCSI, 30 TB", "vms": "60 x 2/8/80", "growth": 10, **answers}
-    )
 
 
 def runs_every_vm(result):

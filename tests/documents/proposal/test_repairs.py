@@ -12,10 +12,10 @@ from planner.engine.documents.proposal.english.publishing import offer_to_publis
 from planner.engine.documents.proposal.english.summary import work_warnings
 from planner.engine.recommendation import recommend
 from planner.engine.schema import MaintenanceWindow, OwnWork, TaskEdit, Vm, Witness
-from tests.change_plan.test_repairs import more_memory
-from tests.change_plan.test_urgent_work import extension
+from tests.change_plan.running_clusters import more_memory_despite
+from tests.change_plan.storage_changes import extension
 from tests.documents.change_steps.changes import change, sound
-from tests.documents.proposal.test_running_cluster import first_table, prepared
+from tests.documents.proposal.owned_clusters import first_table, prepared
 from tests.support.faults import NODE_DOWN, WITNESS, fault
 from tests.support.printed_jobs import changed
 from tests.support.requests import chapters
@@ -35,10 +35,14 @@ def first_status(proposal):
 @pytest.mark.parametrize(
     ("plan", "status", "statement"),
     [
-        (more_memory(NODE_DOWN), "Resolved by our repair", "We repair this first"),
-        (replace(more_memory(NODE_DOWN), work=BY_VENDOR), "For you to repair", "Acme Support"),
-        (with_value(more_memory(WITNESS), "quorum/witness", SHARE), "Resolved", "replaces"),
-        (more_memory(EVALUATION), "Remains", "does not include"),
+        (more_memory_despite(NODE_DOWN), "Resolved by our repair", "We repair this first"),
+        (
+            replace(more_memory_despite(NODE_DOWN), work=BY_VENDOR),
+            "For you to repair",
+            "Acme Support",
+        ),
+        (with_value(more_memory_despite(WITNESS), "quorum/witness", SHARE), "Resolved", "replaces"),
+        (more_memory_despite(EVALUATION), "Remains", "does not include"),
     ],
 )
 def test_first_page_and_findings_say_who_repairs_a_fault(plan, status, statement):
@@ -65,13 +69,13 @@ def test_repair_and_full_volume_are_dated_on_the_first_day():
 
 
 def test_repair_is_credited_with_the_outage_that_it_prevents():
-    rows = first_table([effects_table(prepared(more_memory(WITNESS)).proposal)])
+    rows = first_table([effects_table(prepared(more_memory_despite(WITNESS)).proposal)])
 
     assert rows["A server fails"] == ["All VMs can stop.", "Repairs", "Affected VMs restart."]
 
 
 def test_proposal_that_was_published_without_repairs_still_agrees_with_its_pdf():
-    proposal = prepared(more_memory(NODE_DOWN)).proposal
+    proposal = prepared(more_memory_despite(NODE_DOWN)).proposal
     offer = offer_to_publish(proposal)
     work = {"A": replace(offer.published.work["A"], fault_outcomes={})}
     former = replace(offer, published=replace(offer.published, work=work))
@@ -80,7 +84,7 @@ def test_proposal_that_was_published_without_repairs_still_agrees_with_its_pdf()
 
 
 def test_cluster_with_a_dead_node_is_not_said_to_survive_a_failure_today():
-    rows = first_table([effects_table(prepared(more_memory(NODE_DOWN)).proposal)])
+    rows = first_table([effects_table(prepared(more_memory_despite(NODE_DOWN)).proposal)])
 
     assert rows["A server fails"][:2] == ["A server already has a fault.", "Repairs"]
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from planner.engine.documents.proposal.english.measures import describe_scope
 from planner.engine.documents.proposal.english.replication import replication
-from tests.change_plan.test_replication import (
+from tests.change_plan.replicas import (
     BOOKS,
     EVERYTHING,
     beside_a_fault,
@@ -12,8 +12,8 @@ from tests.change_plan.test_replication import (
     today,
     with_groups,
 )
-from tests.documents.proposal.test_promises import sections, text_of
-from tests.documents.proposal.test_running_cluster import first_table
+from tests.documents.proposal.owned_clusters import first_table
+from tests.documents.proposal.texts import sections, text_of
 
 
 def rows(plan):

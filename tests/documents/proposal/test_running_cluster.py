@@ -2,7 +2,6 @@
 
 import re
 from dataclasses import replace
-from functools import cache
 
 import openpyxl
 import pytest
@@ -20,47 +19,27 @@ from planner.engine.designer.changes.planned_changes import (
     upgrade_windows,
     with_version,
 )
-from planner.engine.documents.content.blocks import Table
 from planner.engine.documents.proposal.english.change_downtime import client_downtime
 from planner.engine.documents.proposal.english.opening import suggested_opening, title
 from planner.engine.documents.proposal.preparation import prepare, remarks
 from planner.engine.offers import offer_json
 from planner.engine.offers.schema import Offer, Option, Phase, Price
-from planner.engine.recommendation import recommend
 from planner.engine.rules import Level
 from planner.web.links.proposal_news import proposal_news
 from tests.documents.change_steps.changes import sound
-from tests.documents.change_steps.test_safeguards import first_page, printed
+from tests.documents.change_steps.reading import first_page, printed
+from tests.documents.proposal.owned_clusters import OWNED, first_table, improved, prepared, today
 from tests.documents.proposal.reading import plain
-from tests.documents.proposal.test_buyer_figures import whole
-from tests.documents.proposal.test_promises import INFO, sections, text_of
+from tests.documents.proposal.texts import INFO, sections, text_of, whole
 from tests.support.kept_hosts import fully_validated
 from tests.support.offers import offer_for
 from tests.support.projects import with_node
-from tests.support.running import running_cluster
 
 pytestmark = pytest.mark.slow
 
 NEW_CLUSTER_PHRASES = (
     r"new (Hyper-V )?(platform|cluster)|build plan|Builds the|agreed VMs|go.live|be erased"
 )
-OWNED = {"scenario": "new_cluster", "owned": "servers, storage, switches"}
-
-today = cache(running_cluster)
-
-
-@cache
-def improved(**answers):
-    return recommend(today(**answers)).plan
-
-
-def prepared(plan, **values):
-    return prepare(Offer(**values), {"A": plan}, INFO)
-
-
-def first_table(blocks):
-    table = next(block for block in blocks if isinstance(block, Table))
-    return {label.text: [cell.text for cell in cells] for label, *cells in table.rows}
 
 
 def test_first_page_says_what_each_change_prevents_and_what_remains():

@@ -28,23 +28,13 @@ from planner.engine.schema import Certification, Client, Requirement
 from tests.analysis.failures.designs import with_arrays
 from tests.designs import DESIGNS
 from tests.documents.conftest import example
+from tests.documents.proposal.jobs import ANSWERS
 from tests.documents.proposal.reading import Html
 from tests.support.offers import offer_for
 
 pytestmark = pytest.mark.slow
 
 INFO = DocumentInfo(made_on="2026-12-23")
-ANSWERS = {
-    "client": "Contoso",
-    "windows_server": "2025",
-    "nodes": 3,
-    "nics": "4 x 25",
-    "storage": "iSCSI, Dell PowerStore 500T, 40 TB",
-    "vms": "20 x 2/8/80; 2 x 8/64/500",
-    "domain": "corp.contoso.com",
-    "lan": "10.20.10.0/24",
-    "growth": "10%",
-}
 
 LOCAL = {"storage": "S2D"}
 

@@ -9,7 +9,7 @@ from planner.engine.documents.proposal.failures import open_places, site_failure
 from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.schema import RecoveryGroup, Requirement, StorageArray, Witness
 from tests.documents.conftest import example
-from tests.documents.proposal.test_promises import INFO, sections, text_of
+from tests.documents.proposal.texts import INFO, sections, text_of
 from tests.support.offers import offer_for
 
 EXAMPLE = example("fc-8node-2025")

@@ -1,12 +1,10 @@
 """What the plan only assumes is stated as an assumption, and not as the client's open point."""
 
 from dataclasses import replace
-from functools import cache
 
 import pytest
 
 from planner.engine.core.editing.assumptions import assumed_places, confirm
-from planner.engine.designer.assumptions import with_entered
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.content.blocks import Table
 from planner.engine.documents.open_questions import open_questions
@@ -14,26 +12,14 @@ from planner.engine.documents.proposal.english.basis import plan_questions
 from planner.engine.documents.proposal.preparation import remarks
 from planner.engine.offers.clauses import Clause
 from planner.engine.rules import check
-from planner.engine.schema import Requirement
-from tests.change_plan.test_replication import replaced
-from tests.documents.proposal.test_promises import sections, text_of
+from tests.change_plan.replicas import replaced
+from tests.documents.proposal.jobs import REDUNDANCY, on_client_switches, with_feeds
+from tests.documents.proposal.texts import sections, text_of
 from tests.support.offers import offer_for
 from tests.support.requests import chapters, own_line, prepared, proposal_text, request_for
 from tests.support.running import running_cluster
 
-REDUNDANCY = Requirement(name="No single point of failure", measure="redundancy")
 ASSUMING = "Met, assuming two power feeds"
-
-
-@cache
-def on_client_switches():
-    plan = request_for("new_cluster", owned="switches", switches=2)
-    return replace(plan, requirements=(REDUNDANCY,))
-
-
-def with_feeds(plan, **feeds_by_switch):
-    values = {("switches", name, "power_feeds"): feeds for name, feeds in feeds_by_switch.items()}
-    return with_entered(plan, values)
 
 
 def test_requirement_and_failure_table_assume_two_power_feeds():

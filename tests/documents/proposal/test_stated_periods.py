@@ -13,8 +13,8 @@ from planner.engine.documents.proposal.dated_work import option_work
 from planner.engine.documents.proposal.english.deadlines import summarize_support_gap
 from planner.engine.documents.proposal.english.task_phrases import describe_work
 from planner.engine.documents.proposal.work_periods import work_periods
-from tests.change_plan.test_tasks import more_memory, sound
-from tests.documents.proposal.test_promises import sections, text_of
+from tests.change_plan.running_clusters import more_memory, sound
+from tests.documents.proposal.texts import sections, text_of
 
 
 @pytest.fixture(scope="module")

@@ -8,8 +8,8 @@ import pytest
 from planner.engine.core.paths import replace_at
 from planner.engine.designer.quick_start import quick_start
 from tests.documents.conftest import example
-from tests.documents.proposal.test_promises import sections, text_of
-from tests.documents.proposal.test_running_cluster import first_table
+from tests.documents.proposal.owned_clusters import first_table
+from tests.documents.proposal.texts import sections, text_of
 
 pytestmark = pytest.mark.slow
 

@@ -18,9 +18,10 @@ from planner.engine.offers.clusters import plan_of_clusters
 from planner.engine.offers.purchases import purchases
 from planner.engine.offers.schema import Scope
 from planner.engine.schema import MigrationChoices
-from tests.change_plan.test_replication import BOOKS, replaced, today, with_groups
+from tests.change_plan.replicas import BOOKS, replaced, today, with_groups
 from tests.documents.corpus import sheets_of
-from tests.documents.proposal.test_promises import text_of
+from tests.documents.proposal.jobs import WITH_NEW_VM
+from tests.documents.proposal.texts import text_of
 from tests.support.offers import offer_for
 from tests.support.requests import (
     JOBS,
@@ -38,7 +39,6 @@ from tests.support.requests import (
 
 for_every_job = pytest.mark.parametrize("job", JOBS)
 for_both_migrations = pytest.mark.parametrize("job", JOBS[1:])
-WITH_NEW_VM = "Web: 7 x 2/8/120; DB: 2 x 4/24/300; SQL01: 1 x 8/48/800"
 SOURCES = ["existing hosts", "physical server"]
 HYPERVISOR = re.compile(
     r"(existing|old|source|current) (Hyper-V )?hosts?|Hyper-V's own tools|Hyper-V replicas|"

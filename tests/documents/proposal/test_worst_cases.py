@@ -12,7 +12,8 @@ from planner.engine.offers.schema import Price, Term
 from planner.engine.schema import Vm
 from tests.analysis.failures.designs import with_arrays
 from tests.documents.conftest import example
-from tests.documents.proposal.test_promises import INFO, sections, sixty_vms, text_of
+from tests.documents.proposal.jobs import with_memory
+from tests.documents.proposal.texts import INFO, sections, sixty_vms, text_of
 from tests.support.offers import offer_for
 
 pytestmark = pytest.mark.slow
@@ -105,10 +106,6 @@ def test_quantity_of_an_annual_price_is_not_shown_as_a_number_of_years():
 
     assert "Care 3 9 per year 27" in text
     assert any("is an annual cost" in e for e in remarks(offer, prepare(offer, plans, INFO)))
-
-
-def with_memory(plan, gib):
-    return replace(plan, nodes=tuple(replace(node, memory_gib=gib) for node in plan.nodes))
 
 
 def outgrown_rows(plan):

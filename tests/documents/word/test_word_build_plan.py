@@ -9,7 +9,7 @@ from planner.engine.documents.content.steps import StepBlock
 from planner.engine.documents.printing import build_plan_document
 from planner.engine.documents.word.writer import write_word
 from tests.designs.windows_2019 import set_with_iscsi
-from tests.project.test_text_stays_text import no_pictures
+from tests.documents.proposal.reading import no_pictures
 
 
 def test_word_build_plan_has_all_section_and_step_headings():

@@ -13,8 +13,8 @@ from lxml import etree
 
 from planner.engine.documents.content.document import Cover
 from planner.engine.documents.word.writer import write_word
+from tests.documents.every_block import a_document
 from tests.documents.proposal.reading import no_pictures
-from tests.documents.test_content import a_document
 
 ORDER = {
     "pPr": """

@@ -18,8 +18,8 @@ from planner.engine.documents.content.steps import Checkbox, Commands, StepBlock
 from planner.engine.documents.word.markup import BOX, TICKED
 from planner.engine.documents.word.styles import STYLES
 from planner.engine.documents.word.writer import write_word
+from tests.documents.every_block import a_document
 from tests.documents.proposal.reading import no_pictures
-from tests.documents.test_content import a_document
 
 STEP = StepBlock(
     "1.1",

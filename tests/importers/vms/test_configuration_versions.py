@@ -8,7 +8,7 @@ import clusterwright
 from planner.engine.change_plan.effects.vm_versions import outdated_vms
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import ImportChoices
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read
 from tests.support.workbooks import workbook
 
 GET_VM = ["Name", "ProcessorCount", "MemoryStartup"]

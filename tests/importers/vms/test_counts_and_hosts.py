@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read
 from tests.support.commands import ROOT
 from tests.support.workbooks import workbook
 

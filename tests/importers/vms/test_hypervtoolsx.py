@@ -3,46 +3,9 @@
 import pytest
 
 from planner.engine.importers.vms.inventory import SourceDisk, SourceHost, SourceNic, SourceUse
-from tests.importers.vms.test_rvtools_environment import table
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read, table
+from tests.importers.vms.uploads import SHEETS, VOLUME
 from tests.support.workbooks import workbook
-
-VOLUME = r"C:\ClusterStorage\Volume1"
-SHEETS = {
-    "My tab": table("Name,Cores", "not a VM,4"),
-    "vInfo": table(
-        "Name,VM Id,Host Name,Cluster Name,State,Dynamic Memory Enabled,Memory Maximum (GB),"
-        "Memory Startup (GB),Processor Count,Generation,Is Clustered",
-        "sql,11-22,hv1,HVC,Running,False,1048576.00,4.00,4,2,True",
-        "web,33-44,hv2,HVC,Saved,True,16.00,0.50,2,1,True",
-        "old,55-66,hv2,HVC,Off,False,1048576.00,2.00,1,1,False",
-    ),
-    "vDisk": table(
-        "Vm Name,Host Name,Path,Disk Number,Controller Type,Name",
-        rf"sql,hv1,{VOLUME}\sql.vhdx,,SCSI,Hard Drive",
-        rf"sql,hv1,{VOLUME}\quorum.vhds,,SCSI,Hard Drive",
-        rf"web,hv2,{VOLUME}\quorum.vhds,,SCSI,Hard Drive",
-        "old,hv2,Disk 3,3,IDE,Hard Drive",
-    ),
-    "vVHD": table(
-        "Host Name,Path,Vhd Format,Vhd Type,File Size (GB),Size (GB),Parent Path",
-        rf"hv1,{VOLUME}\sql.vhdx,VHDX,Dynamic,40.5,100.00,",
-        rf"hv1,{VOLUME}\quorum.vhds,VHDSet,Fixed,1,1.00,",
-    ),
-    "vNetwork": table(
-        "Vm Name,Host Name,Name,Switch Name,Mac Address,IPv4 Addresses",
-        "sql,hv1,Network Adapter,LAN,00155D,10.0.0.5",
-    ),
-    "vVLAN": table(
-        "Vm Name,Adapter Name,Operation Mode,Access Vlan Id", "sql,Network Adapter,Access,20"
-    ),
-    "vCheckpoint": table("Vm Name,Host Name,VM Id,Parent Checkpoint Id", "web,hv2,33-44,"),
-    "vHost": table(
-        "Host Name,Cluster Name,Logical Processor Count,Virtual Machine Count,"
-        "Total Memory Bytes (GB),Used Memory Bytes (GB)",
-        "hv1,HVC,64,1,511.50,300",
-    ),
-}
 
 
 def test_vms_are_imported_with_disks_nics_and_checkpoints():

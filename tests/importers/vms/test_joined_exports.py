@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.importers.vms.test_vm_exports import VDISK, VINFO, read, refusal
+from tests.importers.vms.reading import VDISK, VINFO, read, refusal
 from tests.support.workbooks import workbook
 
 HEADS = VINFO[0]

@@ -3,8 +3,7 @@
 import pytest
 
 from planner.engine.importers.vms.inventory import SourceHost, SourceUse
-from tests.importers.vms.test_rvtools_environment import table
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read, table
 from tests.support.workbooks import workbook
 
 LIVE_OPTICS = {

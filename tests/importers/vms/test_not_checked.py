@@ -11,7 +11,7 @@ from planner.engine.importers.vms.inventory import (
     SourceVm,
 )
 from planner.engine.importers.vms.not_checked import NotChecked, not_checked
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read
 
 WEB = SourceVm(
     row=2,

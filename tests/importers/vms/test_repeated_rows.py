@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read
 from tests.support.workbooks import workbook
 
 VINFO = ["VM", "Powerstate", "CPUs", "Memory", "Disks", "In Use MiB", "VM ID", "VI SDK UUID"]

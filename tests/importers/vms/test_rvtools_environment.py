@@ -10,13 +10,8 @@ from planner.engine.importers.vms.inventory import (
     SourceHost,
     SourceUse,
 )
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read, table
 from tests.support.workbooks import workbook
-
-
-def table(*lines):
-    return [line.split(",") for line in lines]
-
 
 VINFO = [
     *table("VM,Powerstate,CPUs,Memory,In Use MiB,CBT,Application,Datacenter,Folder,VM ID"),

@@ -11,13 +11,12 @@ from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.sizing.counted_vms import count_vms
 from planner.engine.vm_moves.rows import planned_row, shared_files, used_gib
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import EMPTY, read
 from tests.support.cluster_reports import parsed, report_of
 from tests.support.workbooks import workbook
 
 HEADER = "Name,Cluster,Host,vCPUs,Memory (GiB),Path,Disk size (GiB)\n"
 VHD_SET = r"C:\ClusterStorage\Volume2\data.vhds"
-EMPTY = replace(clusterwright.quick_start({"nodes": 2}), vms=())
 EVERY_VM = ImportChoices()
 
 

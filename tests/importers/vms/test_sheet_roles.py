@@ -3,29 +3,17 @@
 import pytest
 
 from planner.engine import sandbox
-from tests.importers.vms.test_vm_archives import as_csv
-from tests.importers.vms.test_vm_exports import VINFO, read
-from tests.importers.vms.test_vm_sheets import DISKS, HEADERS, HOSTS, VMS, WITH_DISKS, imported
-from tests.support.workbooks import packed, workbook
-
-OLD = [HEADERS, ["web01", 2, 8], ["ERP01", 8, 16], ["PRINT01", 1, 4], ["FAX01", 1, 2]]
-
-
-def as_rvtools(rows):
-    vms = [
-        [name, "poweredOn", "False", vcpus, memory * 1024, 1, "PROD", name.lower(), "A"]
-        for name, vcpus, memory in rows[1:]
-    ]
-    return workbook({"vInfo": [VINFO[0], *vms]})
-
-
-UPLOADS = {
-    "sheets": [workbook({"May": OLD, "July": VMS})],
-    "archive": [packed({"may/vms.csv": as_csv(OLD), "july/vms.csv": as_csv(VMS)})],
-    "workbooks": [packed({"a.xlsx": workbook({"VMs": OLD}), "b.xlsx": workbook({"VMs": VMS})})],
-    "files": [as_csv(OLD), as_csv(VMS)],
-    "exports": [as_rvtools(OLD), as_rvtools(VMS)],
-}
+from tests.importers.vms.reading import read
+from tests.importers.vms.uploads import (
+    DISKS,
+    HOSTS,
+    OLD,
+    UPLOADS,
+    VMS,
+    WITH_DISKS,
+    imported,
+)
+from tests.support.workbooks import workbook
 
 
 def totals(inventory):

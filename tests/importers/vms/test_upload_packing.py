@@ -5,9 +5,8 @@ import random
 import pytest
 
 from planner.engine.importers.vms import uploads
-from tests.importers.vms.test_vm_archives import LIST, as_csv
-from tests.importers.vms.test_vm_exports import VDISK, VINFO, read, refusal
-from tests.importers.vms.test_vm_sheets import DISKS, HEADERS, HOSTS, VMS
+from tests.importers.vms.reading import VDISK, VINFO, read, refusal
+from tests.importers.vms.uploads import DISKS, HEADERS, HOSTS, LIST, VMS, as_csv
 from tests.support.workbooks import packed, workbook
 
 MODELS = [["Name", "Server model", "Cores", "RAM (GB)"], ["NODE1", "ThinkSystem SR650", 24, 384]]

@@ -1,25 +1,16 @@
 """Tests for lists in ZIP archives and in the older Excel format."""
 
-import csv
-import io
-
 import pytest
 
 from planner.engine.importers import error_messages
 from planner.engine.importers.sheets import read_tables
 from planner.engine.importers.vms import workbook as limits
 from planner.engine.importers.vms.archives import MAX_LISTS
-from tests.importers.vms.test_vm_exports import SAMPLES, VDISK, VINFO, read, refusal, sizes
+from tests.importers.vms.reading import SAMPLES, VDISK, VINFO, read, refusal, sizes
+from tests.importers.vms.uploads import LIST, as_csv
 from tests.support.workbooks import packed, workbook
 
 XLS = (SAMPLES.parent / "vm-list.xls").read_bytes()  # written with xlwt
-LIST = "Name,vCPUs,Memory (GB)\nWEB01,2,8\n"
-
-
-def as_csv(rows, delimiter=","):
-    text = io.StringIO()
-    csv.writer(text, delimiter=delimiter).writerows(rows)
-    return text.getvalue()
 
 
 def test_xls_workbook_is_read():

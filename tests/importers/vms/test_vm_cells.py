@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read
 from tests.support.generated import count_cases
 
 pytestmark = pytest.mark.slow

@@ -4,7 +4,7 @@ import pytest
 
 from planner.engine.importers.vms.column_meanings import SIZES, AssignedColumn
 from planner.engine.importers.vms.files import MissingColumnsError
-from tests.importers.vms.test_vm_exports import read, sizes
+from tests.importers.vms.reading import read, sizes
 from tests.support.workbooks import workbook
 
 

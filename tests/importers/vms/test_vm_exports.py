@@ -3,52 +3,12 @@
 The tests call the reader directly, with the same request that the subprocess would get.
 """
 
-from unittest.mock import patch
-
 import pytest
 
-from planner.engine import sandbox
 from planner.engine.importers import error_messages
-from planner.engine.importers.vms import reader
-from planner.engine.importers.vms.files import MissingColumnsError, read_inventory
 from planner.engine.importers.vms.inventory import SourceDisk, SourceNic
-from tests.support.commands import ROOT
+from tests.importers.vms.reading import SAMPLES, VDISK, VINFO, read, refusal, sizes
 from tests.support.workbooks import workbook
-
-SAMPLES = ROOT / "tests/data/rvtools"
-
-
-def read(*files, names=(), assigned=(), roles=None):
-    """Parse VM export files, given as text or bytes, and return the ``Inventory`` of their VMs.
-
-    Unlike in production, the files are parsed in this process rather than in a sandbox subprocess.
-    """
-    data = [each.encode() if isinstance(each, str) else each for each in files]
-    with patch.object(sandbox, "run", lambda _, request, __: reader.inventory_as_json(request)):
-        return read_inventory(*data, names=names, assigned=assigned, roles=roles)
-
-
-def refusal(*files):
-    with pytest.raises((sandbox.Refusal, MissingColumnsError)) as refused:
-        read(*files)
-    return str(refused.value)
-
-
-def sizes(inventory):
-    return [(each.name, each.vcpus, each.memory_gib) for each in inventory.machines]
-
-
-VINFO = [
-    ["VM", "Powerstate", "Template", "CPUs", "Memory", "Disks", "Cluster", "VM ID", "VI SDK UUID"],
-    ["WEB01", "poweredOn", "False", 4, 8192, 1, "PROD", "vm-1", "A"],
-    ["web01", "poweredOff", "False", 2, 4096, 2, "TEST", "vm-2", "A"],
-]
-VDISK = [
-    ["VM", "Disk", "Capacity MiB", "Thin", "Path", "VM ID", "VI SDK UUID"],
-    ["web01", "Hard disk 1", 40960, "True", "[ds1] web01/a.vmdk", "vm-2", "A"],
-    ["web01", "Hard disk 2", 1025, "False", "", "vm-2", "A"],
-    ["WEB01", "Hard disk 1", 81920, "True", "", "vm-1", "A"],
-]
 
 
 def test_vinfo_and_vdisk_sheets_are_joined_by_vm_id():

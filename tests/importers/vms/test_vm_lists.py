@@ -7,19 +7,9 @@ from planner.engine.importers.left_out import IS_HEADER_ROW, IS_NAMELESS, IS_ONL
 from planner.engine.importers.vms.merge import merge_inventory
 from planner.engine.importers.vms.rvtools_vms import IS_SECONDARY
 from planner.engine.importers.vms.selection import ImportChoices
-from tests.importers.vms.test_vm_exports import read, sizes
+from tests.importers.vms.reading import disks, read, sizes
 from tests.support.builders import a_plan
 from tests.support.workbooks import sheet, workbook
-
-
-def disks(inventory):
-    """Return the disk sizes of each imported VM.
-
-    A VM for which only the total size is known gets a single disk of that size.
-    """
-    vms = merge_inventory(a_plan(), inventory, ImportChoices(one_disk=True)).plan.vms
-    return [[disk.size_gib for disk in vm.disks] for vm in vms]
-
 
 INFO = "VM,Powerstate,Template,CPUs,Memory,Disks,Provisioned MiB,VM ID\n"
 

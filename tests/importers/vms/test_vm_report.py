@@ -3,18 +3,12 @@
 import pytest
 
 from planner.engine.importers.left_out import IS_TOTAL
-from tests.importers.test_shown_cells import formatted
-from tests.importers.vms.test_hypervtoolsx import SHEETS
-from tests.importers.vms.test_rvtools_environment import table
-from tests.importers.vms.test_vm_exports import VDISK, VINFO, read, refusal, sizes
-from tests.importers.vms.test_vm_lists import disks
+from tests.importers.cells import formatted
+from tests.importers.vms.reading import VDISK, VINFO, disks, read, refusal, remarks, sizes, table
+from tests.importers.vms.uploads import SHEETS
 from tests.support.workbooks import sheet, workbook
 
 GIB = 1024**3
-
-
-def remarks(inventory):
-    return "\n".join(map(str, inventory.report.remarks))
 
 
 def test_report_lists_used_columns_ignored_columns_and_remarks():

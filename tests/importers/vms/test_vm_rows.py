@@ -7,8 +7,7 @@ import pytest
 from planner.engine.importers.left_out import IS_NAMELESS, IS_TOTAL
 from planner.engine.importers.vms.row_groups import IS_EMPTY_DRIVE
 from planner.engine.sizing.vms import imported_plan
-from tests.importers.vms.test_vm_exports import read
-from tests.importers.vms.test_vm_lists import disks
+from tests.importers.vms.reading import disks, read
 
 LAYOUTS = ("row per VM", "repeated values", "repeated name", "continuation", "disks below")
 

@@ -3,37 +3,10 @@
 from itertools import permutations
 
 import pytest
-from django.http import QueryDict
 
-from planner.cli.vms import NO_PLAN
-from planner.engine.importers.vms.merge import merge_inventory
-from planner.engine.vmware.existing_vms import CountRules
-from planner.web.design.workload.import_forms import ImportChoicesForm
-from tests.importers.vms.test_vm_archives import as_csv
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read
+from tests.importers.vms.uploads import DISKS, HEADERS, HOSTS, VMS, WITH_DISKS, as_csv, imported
 from tests.support.workbooks import packed, workbook
-
-HEADERS = ["Name", "vCPUs", "Memory (GB)"]
-VMS = [HEADERS, ["WEB01", 2, 8], ["ERP01", 8, 48], ["PRINT01", 1, 4]]
-HOSTS = [["Name", "Cores", "Memory (GB)", "Local SSD (GB)"], ["NODE1", 24, 384, 480]]
-DISKS = [["VM", "Disk size (GB)"], ["WEB01", 50], ["erp01", 100], ["erp01", 100]]
-WITH_DISKS = {"WEB01": (2, 8, [50]), "ERP01": (8, 48, [100, 100]), "PRINT01": (1, 4, [])}
-
-
-def imported(file, query=""):
-    """Return the sizes of the VMs that the import page selects, by name."""
-    inventory = read(file)
-    form = ImportChoicesForm(
-        QueryDict(query),
-        inventory=inventory,
-        plan=NO_PLAN,
-        has_earlier_imports=False,
-        rules=CountRules(),
-        replaces=False,
-    )
-    assert form.is_valid()
-    vms = merge_inventory(NO_PLAN, inventory, form.choices()).plan.vms
-    return {vm.name: (vm.vcpus, vm.memory_gib, [disk.size_gib for disk in vm.disks]) for vm in vms}
 
 
 def test_each_vm_counts_once_in_any_order_of_the_sheets():

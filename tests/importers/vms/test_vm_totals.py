@@ -4,7 +4,7 @@ import pytest
 
 from planner.cli.vms import vm_lines, vms_json
 from planner.engine.importers.vms.column_meanings import SIZES, AssignedColumn
-from tests.importers.vms.test_vm_exports import read
+from tests.importers.vms.reading import read
 from tests.support.workbooks import workbook
 
 HEADERS = "Name,vCPUs,Memory (GB),OS Disk (GB)"

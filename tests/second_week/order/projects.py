@@ -12,7 +12,7 @@ from planner.services.offers.options import save_as_option
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import create_project
 from tests.change_plan.own_work import with_work
-from tests.change_plan.schedule.test_dates import SATURDAYS
+from tests.change_plan.schedule.dated_work import SATURDAYS
 from tests.second_week import projects
 
 SERVER_MODELS = ("nodes/*/model", "nodes/*/processor/model", "nodes/*/nics/*/model")

@@ -16,8 +16,8 @@ from planner.services.clients.redaction import redact_plan
 from planner.services.plans import revision_storage
 from planner.services.plans.recycle_bin import move_to_recycle_bin
 from planner.services.plans.saving import create_plan, save_plan
-from tests.project.test_repository import ROOT
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface, example
+from tests.support.commands import ROOT
 
 pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 

@@ -1,12 +1,9 @@
 """A migration's wave keeps its VMs once it has progress or edits."""
 
 from dataclasses import replace
-from functools import cache
 
 import pytest
-from django.utils import timezone
 
-from clusterwright import quick_start
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.new_cluster.fixed_waves import planned_waves, wave_contents
 from planner.engine.core.paths import with_value
@@ -14,9 +11,9 @@ from planner.engine.designer.questions.identity import with_renamed_nodes
 from planner.engine.documents.build_steps import steps
 from planner.engine.importers.vms.inventory import Inventory, SourceVm
 from planner.engine.schema import FixedWave, MigrationChoices, OwnWork, StepNote
-from planner.models import StepRecord
 from planner.services.plans.saving import create_plan
 from planner.services.plans.wave_records import started_waves
+from tests.services.started_work import migration, tick
 from tests.support.kept_hosts import three_esxi_hosts
 from tests.support.projects import reloaded, save
 from tests.support.stored import now
@@ -25,21 +22,9 @@ from tests.support.vm_imports import add_export
 pytestmark = pytest.mark.everyday
 
 
-@cache
-def migration():
-    plan = quick_start({"scenario": "vmware_migration", "nodes": 2, "vms": "9 x 2/4/100"})
-    return replace(plan, migration=MigrationChoices(max_vms_per_wave=4))
-
-
 @pytest.fixture
 def row(team, alice):
     return create_plan(team=team, plan=migration(), by=alice)
-
-
-def tick(row, *keys):
-    times = dict.fromkeys(("added_at", "started_at", "ended_at"), timezone.now())
-    for key in keys:
-        StepRecord.objects.create(plan=row, plan_version=1, key=key, result="done", **times)
 
 
 def with_smaller_waves(plan):

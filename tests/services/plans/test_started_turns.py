@@ -9,7 +9,7 @@ from planner.engine.change_plan.edits.editing import ForbiddenMoveError, move_ta
 from planner.engine.schema import Node, Vm, VmSource
 from planner.services.plans.saving import create_plan
 from planner.services.plans.started_waves import started_turns
-from tests.services.plans.test_started_migration import tick
+from tests.services.started_work import tick
 from tests.support.kept_hosts import three_esxi_hosts
 from tests.support.projects import save
 from tests.support.stored import now

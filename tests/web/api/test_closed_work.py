@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.web.project.test_unconfirmed_work import closed_upgrade
+from tests.web.project.stories import closed_upgrade
 
 pytestmark = pytest.mark.django_db
 

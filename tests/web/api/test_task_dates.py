@@ -16,7 +16,7 @@ from planner.services.documents.exports import export_key
 from planner.services.documents.production import revision_content
 from planner.services.offers.storing import create_offer, save_offer
 from planner.services.projects.project_dates import project_dates
-from tests.change_plan.schedule.test_dates import SATURDAYS, migration
+from tests.change_plan.schedule.dated_work import SATURDAYS, migration
 from tests.support.projects import a_running_project
 from tests.support.released_proposals import release_offer
 from tests.support.stored import now

@@ -15,10 +15,10 @@ from planner.services.build.build_records import mark_tasks_complete, record_sta
 from planner.services.offers.storing import create_offer
 from planner.services.plans.saving import create_plan
 from tests.change_plan.own_work import with_work
-from tests.change_plan.schedule.test_dates import MARCH, SATURDAYS, memory_upgrade, migration
+from tests.change_plan.schedule.dated_work import MARCH, SATURDAYS, memory_upgrade, migration
 from tests.second_week.person import Person
 from tests.second_week.projects import memory_upgrade as three_node_upgrade
-from tests.services.test_dates_with_progress import on, tasks_of, wave_days
+from tests.services.started_work import on, tasks_of, wave_days
 from tests.support.kept_hosts import one_kept_host, with_whole_rollback_period
 from tests.support.projects import reloaded, save
 from tests.support.stored import now

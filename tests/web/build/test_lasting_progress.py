@@ -1,69 +1,34 @@
 """Recorded progress stays with its work while the plan changes."""
 
 from dataclasses import replace
-from functools import cache
 
 import pytest
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.running.baseline import with_baseline
-from planner.engine.core.running.corrections import apply_corrections
 from planner.engine.designer.changes.planned_changes import add_node, upgrade_windows
 from planner.engine.documents.build_progress import build_state, step_progress
 from planner.services.documents.metadata import draft_info
-from planner.services.plans.merging import ConflictChoices
 from planner.services.plans.saving import create_plan
-from planner.services.plans.today import create_project, update_option
+from planner.services.plans.today import create_project
 from planner.services.plans.undo import restore_revision
-from tests.change_plan.new_cluster.test_new_cluster import with_new_array
+from tests.change_plan.new_cluster.moves import with_new_array
 from tests.change_plan.own_work import improved
-from tests.change_plan.test_tasks import more_memory, sound
+from tests.change_plan.running_clusters import sound
 from tests.support.builders import example
 from tests.support.edits import edited
 from tests.support.progress import open_progress
 from tests.support.projects import reloaded, save
+from tests.web.build.progress import (
+    correct_today,
+    finished,
+    renamed,
+    reversed_nodes,
+    three_upgrades,
+    without_first_node,
+)
 
 pytestmark = pytest.mark.django_db
-
-
-@cache
-def three_upgrades():
-    """Return a change whose tasks 2 to 4 add memory to HD-HV1, HD-HV2 and HD-HV3."""
-    return more_memory(sound(3, storage="Fibre Channel"))
-
-
-def renamed(old, new):
-    return lambda plan: apply_renames(plan, ("nodes",), "nodes", {old: new})
-
-
-def reversed_nodes(plan):
-    return replace(plan, nodes=plan.nodes[::-1])
-
-
-def without_first_node(plan):
-    return replace(plan, nodes=plan.nodes[1:])
-
-
-def correct_today(option, by, edit, side="mine"):
-    """Edit Today and update the option. In a conflict, Today's value wins by default."""
-    today = reloaded(save(reloaded(option).project.first_plan, by, edit))
-    option = reloaded(option)
-    choices = ConflictChoices(
-        seen=today.version,
-        sides={
-            conflict.key: side
-            for conflict in apply_corrections(option.document, today.document).conflicts
-        },
-    )
-    update_option(row=option, version=option.version, today=today, by=by, choices=choices)
-
-
-def finished(web, row):
-    """Return the tasks that have progress, all of which must be complete."""
-    started = open_progress(web, row).started_tasks
-    assert all(started.values())
-    return [task for task in change_plan(reloaded(row).document).tasks if task.number in started]
 
 
 @pytest.fixture

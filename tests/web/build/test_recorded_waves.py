@@ -35,7 +35,7 @@ from tests.support.waves import (
     wave_steps,
     waves,
 )
-from tests.web.design.waves.test_fixed_waves import today_of
+from tests.web.design.waves.progress import today_of
 
 pytestmark = pytest.mark.django_db
 

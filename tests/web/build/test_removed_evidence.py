@@ -7,10 +7,10 @@ from planner.models import Event
 from planner.services.accounts.api_tokens import create_token
 from planner.services.build import cluster_reports, validation
 from planner.services.plans.saving import create_plan
-from tests.services.test_validation_files import REPORT
 from tests.support.cluster_reports import report_bytes
 from tests.support.progress import open_progress
-from tests.web.build.test_steps import NODE, PLAN, a_line, a_record, a_step, upload
+from tests.support.validation_reports import REPORT
+from tests.web.build.logs import NODE, PLAN, a_line, a_record, a_step, upload
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cluster_reports_here")]
 

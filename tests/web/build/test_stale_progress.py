@@ -5,17 +5,16 @@ from functools import partial
 import pytest
 from django.contrib.messages import SUCCESS, WARNING
 
-from planner.engine.change_plan import change_plan
-from planner.engine.core.paths import change_part
 from planner.engine.schema import OwnTask
 from planner.services.plans.today import create_project
-from tests.change_plan.new_cluster.test_new_cluster import with_new_array
+from tests.change_plan.new_cluster.moves import with_new_array
 from tests.change_plan.own_work import with_work
 from tests.support.progress import open_progress
-from tests.support.projects import reloaded, save
-from tests.web.build.test_lasting_progress import (
+from tests.support.projects import save
+from tests.web.build.progress import (
     correct_today,
     finished,
+    regroup_waves,
     renamed,
     reversed_nodes,
     three_upgrades,
@@ -30,18 +29,6 @@ reordered = partial(with_work, order=tuple(f"visit_node.node-{number}" for numbe
 @pytest.fixture
 def option(team, alice):
     return create_project(team=team, plan=three_upgrades(), by=alice)
-
-
-def regroup_waves(option, by):
-    """Give Today more VMs, and return a task whose VMs have changed, as it was before."""
-    before = change_plan(option.document)
-    vms = max(option.document.vms, key=lambda vm: vm.count or 1)
-    correct_today(
-        option, by, lambda plan: change_part(plan, f"vms/{vms.name}", count=vms.count + 3)
-    )
-    after = change_plan(reloaded(option).document)
-    waves = (task for task in before.tasks if task.kind == "move_vms")
-    return next(task for task in waves if after.find(task.key).work.vms != task.work.vms)
 
 
 @pytest.mark.parametrize(

@@ -8,47 +8,25 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner import models
-from planner.engine import plan_json
-from planner.engine.documents.build_steps import steps
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.services.build import build_records
 from planner.services.documents.exports import export_key
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import release_plan
-from tests.importers.test_build_record import as_csv
-from tests.support.builders import example
 from tests.support.jobs import open_page
 from tests.support.previews import confirm
 from tests.support.progress import ProgressPage, open_progress
 from tests.support.projects import a_running_project, with_node
 from tests.support.stages import submit, summaries
+from tests.web.build.logs import NODE, OTHER, PLAN, STEPS, a_line, a_record, a_step, upload
 from tests.web.design.pages import Page
 
 pytestmark = pytest.mark.django_db
-
-PLAN = example("iscsi-2node-2025")
-NODE, OTHER = (node.name for node in PLAN.nodes)
-STEPS = [step for phase in steps(PLAN) for step in phase.steps]
 
 
 @pytest.fixture
 def row(alice, team):
     return create_plan(team=team, plan=PLAN, by=alice)
-
-
-def a_line(row, step, node=NODE, **more):
-    fingerprint = plan_json.fingerprint(plan_json.document(PLAN))
-    values = {"Plan": fingerprint, "Node": node, "Step": step.number, "Title": step.title}
-    return {**values, "Script": step.script, **more}
-
-
-def a_record(*lines, name=f"record-{NODE}.csv"):
-    return SimpleUploadedFile(name, as_csv(*lines).encode("utf-8-sig"))
-
-
-def upload(web, row, *files):
-    address = reverse("plan-steps", args=[row.code])
-    return web.post(address, {"file": files}, follow=True)
 
 
 def open_step(web, row, number=""):
@@ -66,10 +44,6 @@ def open_nodes(page):
 def selected_number(page):
     (number,) = page.texts("//*[@id='ticks']//a[@aria-current]/span[1]")
     return number
-
-
-def a_step(*, each_node=True, script=True):
-    return next(e for e in STEPS if bool(e.nodes) == each_node and bool(e.script) == script)
 
 
 def test_per_node_step_is_done_once_logs_cover_all_nodes(sign_in, alice, row):

@@ -20,9 +20,9 @@ from planner.services.build import validation
 from planner.services.build.validation import store_validation_report
 from planner.services.plans.saving import create_plan, save_plan
 from planner.web.build.validation import GROUPS
-from tests.services.test_validation_files import DATA
 from tests.support.builders import EXAMPLES, a_node, a_plan
 from tests.support.jobs import open_page
+from tests.support.validation_reports import DATA
 
 pytestmark = pytest.mark.django_db
 

@@ -10,7 +10,7 @@ from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.proposal.english import change_summary
 from planner.engine.documents.proposal.preparation import prepare
 from planner.services.offers.page_content import ProposalContent, load_released_proposal
-from tests.documents.proposal.test_promises import INFO
+from tests.documents.proposal.texts import INFO
 from tests.support.offers import offer_for
 from tests.support.projects import a_running_project
 from tests.support.released_proposals import release_offer, store_release

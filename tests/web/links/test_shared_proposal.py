@@ -22,15 +22,12 @@ from planner.services.offers.page_content import ProposalContent, load_released_
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.releases import withdraw_release
 from tests.compatibility.former_wording import former
-from tests.documents.proposal.reading import Html, plain
 from tests.support.builders import example
 from tests.support.released_proposals import release_offer, store_release
 from tests.web.design.pages import visit
+from tests.web.links.client_pages import JANE, ORDER, text_of
 
 pytestmark = pytest.mark.django_db
-
-JANE = {"name": "Jane Doe", "role": "CFO"}
-ORDER = {"reply": "accepted", "is_order": "on", **JANE}
 
 
 @pytest.fixture
@@ -55,10 +52,6 @@ def release(rows, plans, alice):
 def address(rows, alice):
     options = {"label": "Client", "days": 30, "shows": "proposal", "follows_releases": True}
     return f"/s/{sharing.create_link(row=rows['A'], by=alice, **options)[1]}/"
-
-
-def text_of(page):
-    return plain(" ".join(Html(page.text).texts))
 
 
 def test_shared_proposal_shows_design_prices_payment_terms_and_dates(

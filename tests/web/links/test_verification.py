@@ -1,6 +1,5 @@
 """Tests for the page that verifies whether an uploaded PDF is a genuine, unchanged release."""
 
-import io
 import zlib
 from dataclasses import replace
 
@@ -10,16 +9,14 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from planner.engine.importers.plan_pdf import MAX_BYTES
-from planner.services.background import jobs
-from planner.services.documents import exports, verification
-from planner.services.documents.exports import ExportOptions
-from planner.services.documents.signature import sign_pdf
+from planner.services.documents import verification
 from planner.services.plans.revisions import revision_text
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.plans.stored_plan import snapshot
-from planner.services.releases import release_plan, withdraw_release
+from planner.services.releases import withdraw_release
 from tests.support.builders import example
 from tests.support.pages import markup
+from tests.web.links.client_pages import attach, changed, issued
 
 pytestmark = pytest.mark.django_db
 
@@ -28,40 +25,6 @@ pytestmark = pytest.mark.django_db
 def row(team, alice):
     plan = example("article-fc")
     return create_plan(team=team, plan=plan, by=alice)
-
-
-def issued(row, by):
-    """Release the plan and return the release and its signed PDF.
-
-    The PDF has three pages and the plan as an attachment.
-    """
-    release = release_plan(row=row, by=by, status="approval")
-    pdf = pikepdf.new()
-    for number in range(3):
-        pdf.add_blank_page()
-        pdf.pages[number].contents_add(f"% issue {release.number}, page {number}".encode())
-    attach(pdf, revision_text(release.revision))
-    data = sign_pdf(written(pdf), release)
-    export = exports.request_document(row=row, by=by, options=ExportOptions(release=release))
-    exports.store_document(jobs.claim_job(export), data)
-    return release, data
-
-
-def attach(pdf, text):
-    spec = pikepdf.AttachedFileSpec(pdf, text.encode(), filename="plan.json")
-    pdf.attachments["plan.json"] = spec
-
-
-def written(pdf, **options):
-    out = io.BytesIO()
-    pdf.save(out, **options)
-    return out.getvalue()
-
-
-def changed(data, change=lambda pdf: None, **options):
-    with pikepdf.open(io.BytesIO(data)) as pdf:
-        change(pdf)
-        return written(pdf, **options)
 
 
 @pytest.fixture

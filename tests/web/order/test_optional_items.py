@@ -1,35 +1,23 @@
 """Tests that the optional items which a client accepts reach the order list."""
 
-import io
 from dataclasses import replace
 from importlib import import_module
 
-import openpyxl
 import pytest
 from django.apps import apps
 from django.urls import reverse
 
-from planner.engine.offers.schema import Price
 from planner.models import ClientReply
 from planner.services.links import sharing
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
-from tests.support.builders import example
 from tests.support.offers import offer_for
 from tests.support.released_proposals import release_offer
+from tests.web.order.optional_items import OPTIONAL, PLANS, UPS, added_items
 
 pytestmark = pytest.mark.django_db
 
-PLANS = {"A": example("iscsi-2node-2025")}
 EXCLUDED_SUPPORT = "Hardware support beyond the manufacturer"
-UPS = Price(group="hardware", name="UPS", unit_price_cents=90_000, quantity={"A": 1}, optional=True)
-OPTIONAL = (
-    UPS,
-    replace(UPS, quantity={"A": 3}),
-    replace(UPS, name="UPS (rack)"),
-    replace(UPS, name="Backup agent", group="licences", quantity={"A": 2}, counts="server"),
-    replace(UPS, name="Training", group="services"),
-)
 
 
 @pytest.fixture
@@ -49,12 +37,6 @@ def accept(client, row, alice):
     )
     order = {"reply": "accepted", "is_order": "on", "name": "Jane Doe", "role": "CFO"}
     return lambda *indexes: client.post(f"/s/{token}/", order | {"optional_items": indexes})
-
-
-def added_items(web, row):
-    file = web.get(reverse("plan-order-workbook", args=[row.code]))
-    lines = openpyxl.load_workbook(io.BytesIO(file.content))["Order list"].values
-    return [line[1:3] for line in lines if line[0] == "Also in the proposal"]
 
 
 def test_order_list_has_the_support_that_the_prices_include(web, row, alice, accept):

@@ -7,7 +7,7 @@ from lxml import html
 
 from planner.engine.offers.purchases import purchases
 from planner.models import Plan as PlanRow
-from tests.validation.test_draft_plan import SYSTEM, by_node, items, report
+from tests.support.validation_reports import SYSTEM, by_node, items, report
 
 URL = "/plans/new/cluster/"
 NETWORK_TEST = "Validate Network Communication"

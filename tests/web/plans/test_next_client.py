@@ -19,7 +19,8 @@ from planner.services.plans.today import create_project
 from planner.services.teams import library
 from tests.support.marked_plans import MARK, lines_with_mark, marked
 from tests.support.marks import text_of
-from tests.web.design.pages import Page, example, open_step, visit
+from tests.web.design.pages import example, open_step, visit
+from tests.web.plans.copying import copy_of, from_template, use
 
 pytestmark = pytest.mark.django_db
 
@@ -40,26 +41,6 @@ PAGES = ("plan", "plan-history", "plan-wizard-all", "plan-findings", "plan-propo
 @pytest.fixture
 def standard(team, alice):
     return create_plan(team=team, plan=quick_start(STANDARD), by=alice)
-
-
-def copy_of(web, row, **fields):
-    data = {"whom": "other", "name": "Globex", **fields}
-    return Page(web, web.post(reverse("plan-duplicate", args=[row.code]), data, follow=True))
-
-
-def save_template(web, row, **fields):
-    data = {"what": "plan", "name": "Small office", **fields}
-    web.post(reverse("plan-template", args=[row.code]), data)
-    return LibraryEntry.objects.get(kind="plan")
-
-
-def use(web, entry):
-    url = reverse("team-library-plan", args=[entry.team_id, entry.pk])
-    return Page(web, web.post(url, follow=True))
-
-
-def from_template(web, row, **fields):
-    return use(web, save_template(web, row, **fields))
 
 
 both_ways = pytest.mark.parametrize("start", [copy_of, from_template])

@@ -9,8 +9,6 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.engine.designer.answering import derive
-from planner.engine.designer.questions.answers import Answers
-from planner.engine.designer.stages.vms import vm_row
 from planner.engine.documents.build_progress import ONCE, step_progress
 from planner.engine.offers.schedule import calendar
 from planner.models import ClientReply, Plan as PlanRow
@@ -32,21 +30,11 @@ from tests.support.orders import Order
 from tests.support.pages import form_data, texts
 from tests.support.projects import current_status
 from tests.support.stages import go_live, pass_tests, summaries, upload_report
-from tests.web.proposal.test_proposal import price_names
+from tests.web.project.stories import ANSWERS
+from tests.web.proposal.pricing import price_names
 
 pytestmark = pytest.mark.django_db
 KAREN = {"name": "Karen Alder", "role": "CFO", "email": ""}
-ANSWERS = Answers(
-    client="Contoso",
-    windows_server="2022",
-    nodes=3,
-    nics=((25, "none"),) * 4,
-    storage="iscsi",
-    vms=(vm_row(count=30, vcpus=2, memory_gib=8, disk_gib=80),),
-    domain="corp.contoso.com",
-    subnet="10.20.10.0/24",
-    dns_servers=("10.20.4.11", "10.20.4.12"),
-)
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.teams.audit_verification import first_broken_revision
 from tests.support.builders import example
-from tests.web.links.test_verification import attach, changed, issued
+from tests.web.links.client_pages import attach, changed, issued
 
 pytestmark = pytest.mark.django_db
 

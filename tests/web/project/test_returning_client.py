@@ -29,6 +29,7 @@ from tests.support.projects import a_project, accept, current_status, release, r
 from tests.support.purchases import ordered
 from tests.support.stages import pass_tests, upload_report
 from tests.web.design.pages import browser_of, open_step, plan_empty_change, press, visit
+from tests.web.project.stories import hardware
 
 pytestmark = pytest.mark.django_db
 
@@ -94,10 +95,6 @@ def add_node(web, row):
 
 def overview(web, row):
     return visit(web, row.get_absolute_url())
-
-
-def hardware(plan):
-    return {item: count for item, count in ordered(plan).items() if "cable" not in item.lower()}
 
 
 @pytest.mark.parametrize(

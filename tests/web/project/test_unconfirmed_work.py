@@ -12,14 +12,12 @@ from planner.engine.documents.proposal.failure_lines import (
 )
 from planner.engine.rules import check
 from planner.models import Plan as PlanRow
-from planner.services.plans.today import create_project
 from planner.services.projects.stages import set_closed
-from tests.second_week.projects import memory_upgrade
-from tests.support.jobs import complete_steps, editing_guest, job_at, open_page
-from tests.support.orders import Order
+from tests.support.jobs import editing_guest, job_at, open_page
 from tests.support.projects import current_status, reloaded, save
 from tests.support.stages import go_live, submit
 from tests.web.design.pages import Page
+from tests.web.project.stories import closed_upgrade
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 
@@ -29,17 +27,6 @@ OWN_DESIGN = {"planned": "other"}
 @pytest.fixture
 def web(sign_in, alice):
     return sign_in(alice)
-
-
-def closed_upgrade(team, by, *, is_sold=True, steps=1):
-    """Return the option of a closed project that doubles the memory to 512 GiB."""
-    option = create_project(team=team, plan=memory_upgrade(), by=by)
-    if is_sold:
-        Order(option, by).accept()
-    if steps:
-        complete_steps(option, by, slice(steps))
-    set_closed(row=reloaded(option), is_closed=True, by=by)
-    return reloaded(option)
 
 
 def post(web, route, row, data=None):

@@ -1,6 +1,5 @@
 """An entered or accepted start stays while time passes, and when the proposal is revised."""
 
-from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -10,47 +9,14 @@ from planner.models import Release
 from planner.services.background.worker import run_batch
 from planner.services.links.proposal_links import versions_of
 from planner.services.links.sharing import create_link
-from planner.services.offers.drafts import draft
-from planner.services.offers.options import first_option
 from planner.services.offers.released import offer_in, released_offer
-from planner.services.offers.storing import create_offer, current_offer, read_offer, save_offer
-from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
-from planner.web.proposal.send_page import Proposal
-from tests.change_plan.schedule.test_dates import SATURDAYS, migration
 from tests.second_week.person import Person
-from tests.services.plans.test_started_migration import tick
-from tests.services.test_dates_with_progress import on, wave_days
-from tests.support.offers import offer_for
-from tests.support.projects import accept, reloaded
+from tests.services.started_work import on, tick, wave_days
+from tests.support.projects import accept
+from tests.web.proposal.dates import Project
 
 pytestmark = pytest.mark.usefixtures("stub_proposal_pdf")
-
-
-class Project:
-    def __init__(self, team, user):
-        self.user = user
-        plan = migration(window=SATURDAYS)
-        self.row = create_plan(team=team, plan=plan, by=user)
-        undated = dict.fromkeys(("offered_on", "valid_until", "start_on"))
-        offer = offer_for({"A": plan}, options=(first_option(self.row),), **undated)
-        create_offer(row=self.row, offer=offer, by=user)
-
-    @property
-    def draft(self):
-        return draft(reloaded(self.row), read_offer(current_offer(self.row)), self.user)
-
-    def revise(self, **values):
-        stored = current_offer(self.row)
-        offer = replace(read_offer(stored), **values)
-        save_offer(stored=stored, offer=offer, version=stored.version, by=self.user)
-
-    def publish(self):
-        seen = Proposal(self.row, current_offer(self.row), None, self.draft).seen
-        url = reverse("plan-proposal-send-release", args=[self.row.code])
-        reply = Person(self.user).post(url, {"seen": seen})
-        run_batch()
-        return reply
 
 
 @pytest.fixture

@@ -10,27 +10,18 @@ from planner.engine.documents.proposal.english.summary import lead
 from planner.engine.importers.vms.files import read_inventory
 from planner.engine.offers.schema import Phase, Provider, Scope
 from planner.engine.vmware.existing_vms import CountRules
-from planner.services.offers.drafts import draft
-from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.page_content import ProposalContent
-from planner.services.offers.storing import current_offer, read_offer, save_offer
+from planner.services.offers.storing import current_offer, read_offer
 from planner.services.teams.teams import document_branding
 from planner.services.workload.moves import change_settings
 from planner.web.proposal.commitments import unplanned_migrations
-from tests.documents.proposal.test_promises import text_of
+from tests.documents.proposal.texts import text_of
 from tests.support.exports import rvtools, vm_row
 from tests.support.pages import form_data
 from tests.support.vm_imports import add_export
+from tests.web.proposal.passages import edited
 
 pytestmark = pytest.mark.django_db
-
-
-def edited(row, by, **changes):
-    """Save changes to the plan's offer, which is created if necessary, and return the draft."""
-    stored = current_offer(row) or create_first_offer(row=row, by=by)
-    offer = replace(read_offer(stored), **changes)
-    save_offer(stored=stored, offer=offer, version=stored.version, by=by)
-    return draft(row, offer, by)
 
 
 def test_waves_are_provisional_unless_they_are_as_confirmed(sign_in, alice, moving):

@@ -27,13 +27,13 @@ from planner.services.plans.saving import create_plan
 from planner.services.releases import withdraw_release
 from tests.documents.proposal.reading import Html
 from tests.second_week.person import Person
-from tests.services.test_dates_with_progress import on
+from tests.services.started_work import on
 from tests.support.builders import example
 from tests.support.generated import count_cases
 from tests.support.pages import form_data
 from tests.support.projects import accept, reloaded, save, with_node
-from tests.web.proposal.test_agreed_dates import Project
-from tests.web.proposal.test_running_cluster import create, edit
+from tests.web.proposal.changes import create, edit
+from tests.web.proposal.dates import Project
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 

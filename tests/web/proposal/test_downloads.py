@@ -8,7 +8,7 @@ from planner.services.background import jobs
 from planner.services.documents import exports
 from tests.support.jobs import job_at, open_page
 from tests.support.pages import form_data, markup
-from tests.web.proposal.test_proposal import priced
+from tests.web.proposal.pricing import priced
 
 pytestmark = pytest.mark.django_db
 

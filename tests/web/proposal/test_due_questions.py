@@ -13,7 +13,7 @@ from planner.services.releases import release_plan
 from tests.support.projects import accept, reloaded
 from tests.support.released_proposals import release_offer
 from tests.web.design.pages import browser_of, visit
-from tests.web.project.test_project_stages import ANSWERS
+from tests.web.project.stories import ANSWERS
 
 FOR_PROPOSAL = [
     "Which VMs will the cluster run?",

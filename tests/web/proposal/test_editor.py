@@ -16,7 +16,7 @@ from planner.services.plans.saving import save_plan
 from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data, texts
 from tests.support.projects import accept, plans_of, release
-from tests.web.proposal.test_proposal import offer_of, priced, totals
+from tests.web.proposal.pricing import offer_of, priced, totals
 
 pytestmark = pytest.mark.django_db
 MIGRATION_TEXTS = {each.value for each in NEW_VMS}

@@ -15,9 +15,9 @@ from planner.engine.offers import offer_json
 from planner.models import Release
 from planner.services.offers.released import released_offer
 from planner.services.plans.saving import save_plan
-from tests.services.test_dates_with_progress import on, wave_days
+from tests.services.started_work import on, wave_days
 from tests.support.projects import accept, reloaded
-from tests.web.proposal.test_agreed_dates import Project
+from tests.web.proposal.dates import Project
 
 pytestmark = pytest.mark.usefixtures("stub_proposal_pdf")
 

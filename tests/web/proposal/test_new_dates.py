@@ -30,17 +30,18 @@ from planner.services.projects.project_schedule import project_schedule
 from planner.services.projects.stages import enter_stage, set_closed
 from planner.web.parts.public_links import get_share_link_url
 from tests.change_plan.own_work import with_work
-from tests.change_plan.schedule.test_dates import SATURDAYS, migration
-from tests.change_plan.test_replication import replaced
-from tests.documents.chapters.work.test_installers import added_node, designed
+from tests.change_plan.replicas import replaced
+from tests.change_plan.schedule.dated_work import SATURDAYS, migration
+from tests.documents.chapters.work.sold_work import added_node, designed
 from tests.documents.replacements import SOUND, replacement
 from tests.second_week.person import Person
-from tests.services.test_dates_with_progress import on
+from tests.services.started_work import on
 from tests.support.orders import WEEK, Order
 from tests.support.pages import form_data
 from tests.support.progress import open_progress
 from tests.support.projects import reloaded, save
 from tests.support.running import running_cluster
+from tests.web.proposal.dates import tasks
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 
@@ -62,10 +63,6 @@ def draft(team, alice):
 @pytest.fixture
 def order(draft):
     return draft.accept()
-
-
-def tasks(order):
-    return dated_tasks(reloaded(order.row).document, order.dates).tasks
 
 
 def what_was_signed(order):

@@ -12,18 +12,17 @@ from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.documents.pdf.process import Printer
 from planner.engine.documents.proposal.english.chapters import TITLES, chapter_titles
 from planner.engine.offers import offer_json
-from planner.services.offers.storing import current_offer, read_offer
+from planner.services.offers.storing import current_offer
 from planner.services.plans.saving import create_plan
 from tests.documents.proposal.reading import Html, plain, word_text
-from tests.support.builders import example
 from tests.support.pages import form_data
 from tests.support.projects import a_running_project, reloaded, save
-from tests.web.proposal.test_running_cluster import create, draft_of, edit, publish
+from tests.web.proposal.changes import create, draft_of, edit, publish
+from tests.web.proposal.passages import PLAN, stored
 
 pytestmark = pytest.mark.django_db
 
 OPENING = "=1+1 <blink>Dear</blink> {board} & staff"
-PLAN = example("iscsi-2node-2025")
 
 
 @pytest.fixture
@@ -31,10 +30,6 @@ def row(web, team, alice):
     row = create_plan(team=team, plan=PLAN, by=alice)
     create(web, row)
     return row
-
-
-def stored(row):
-    return read_offer(current_offer(row))
 
 
 def remove_vm(row, by):

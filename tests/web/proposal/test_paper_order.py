@@ -13,11 +13,11 @@ from planner.services.offers.drafts import draft
 from planner.services.offers.released import released_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
-from tests.services.test_dates_with_progress import on
+from tests.services.started_work import on
 from tests.support.offers import offer_for
 from tests.support.projects import current_status, reloaded
 from tests.support.released_proposals import release_offer
-from tests.web.order.test_optional_items import OPTIONAL, PLANS, added_items
+from tests.web.order.optional_items import OPTIONAL, PLANS, added_items
 
 pytestmark = pytest.mark.django_db
 

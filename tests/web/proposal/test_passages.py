@@ -2,7 +2,6 @@
 
 import re
 from dataclasses import replace
-from html import unescape
 
 import pytest
 from django.urls import reverse
@@ -16,14 +15,21 @@ from planner.services.releases import NotReleasedError
 from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
-from tests.web.proposal.test_own_words import PLAN, stored
-from tests.web.proposal.test_running_cluster import create, draft_of, edit, publish
+from tests.web.proposal.changes import create, draft_of, edit, publish
+from tests.web.proposal.passages import (
+    HOLIDAYS,
+    LINK,
+    PLAN,
+    SERVERS,
+    WORK,
+    page_url,
+    select,
+    stored,
+    submit,
+    with_more_memory,
+)
 
 pytestmark = pytest.mark.django_db
-
-LINK = re.compile(r'<a class="passage([^"]*)" href="([^"]+)" target="\w+">(.*?)</a>', re.DOTALL)
-SERVERS, HOLIDAYS = "The platform consists of", "public holidays"
-WORK = {"days-2-A": "4"}
 
 
 @pytest.fixture
@@ -33,27 +39,8 @@ def row(web, team, alice):
     return row
 
 
-def page_url(row):
-    return reverse("plan-proposal-passages", args=[row.code])
-
-
-def select(web, row, words):
-    """Follow the preview's link that contains ``words``, and return the data of its form."""
-    links = LINK.findall(web.get(page_url(row)).context["pages"])
-    form = web.get(next(url for _, url, text in links if words in unescape(text))).context["form"]
-    return {field.name: field.value() or "" for field in form}
-
-
-def submit(web, row, data, **values):
-    return web.post(page_url(row), data | values, follow=True)
-
-
 def texts(row):
     return [entry.text for entry in stored(row).edits or ()]
-
-
-def with_more_memory(plan):
-    return replace(plan, nodes=tuple(replace(node, memory_gib=1536) for node in plan.nodes))
 
 
 def test_edits_of_different_passages_and_a_stale_editor_are_merged(web, row, proposal_url):

@@ -14,13 +14,12 @@ from planner.services.offers.client_page import render_page
 from planner.services.offers.drafts import draft
 from planner.services.plans.saving import create_plan
 from planner.web.proposal.edit_list import passage_key
+from tests.documents.proposal.owned_clusters import improved
 from tests.documents.proposal.reading import Html
-from tests.documents.proposal.test_migration_tasks import moving
-from tests.documents.proposal.test_running_cluster import improved
+from tests.documents.proposal.scheduled_work import moving
 from tests.support.projects import a_project, a_running_project, reloaded
-from tests.web.proposal.test_own_words import stored
-from tests.web.proposal.test_passages import LINK, page_url
-from tests.web.proposal.test_running_cluster import create, draft_of, edit
+from tests.web.proposal.changes import create, draft_of, edit
+from tests.web.proposal.passages import LINK, page_url, stored
 
 pytestmark = pytest.mark.django_db
 

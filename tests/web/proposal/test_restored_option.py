@@ -9,7 +9,7 @@ from planner.services.offers.options import add_option
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from tests.support.pages import form_data
 from tests.support.projects import a_running_project
-from tests.web.proposal.test_running_cluster import MORE_MEMORY, create, days_of, draft_of, edit
+from tests.web.proposal.changes import MORE_MEMORY, create, days_of, draft_of, edit
 
 pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 

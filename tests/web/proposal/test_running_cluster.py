@@ -8,59 +8,23 @@ from django.urls import reverse
 from django.utils import timezone
 
 from planner.engine.designer.changes.planned_changes import add_node
-from planner.engine.documents.pdf.process import Printer
 from planner.engine.offers.offer_json import InvalidOfferError
 from planner.engine.offers.schema import Option
 from planner.models import Plan as PlanRow
-from planner.services.links import sharing
 from planner.services.offers.accepted import accepted_order, accepted_sale
-from planner.services.offers.drafts import draft
 from planner.services.offers.option_prices import option_prices
 from planner.services.offers.options import save_as_option
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from planner.services.plans.today import plan_change
-from planner.services.releases import NotReleasedError, release_plan, release_proposal
-from tests.documents.proposal.test_running_cluster import OWNED, improved, today as cluster
+from planner.services.releases import NotReleasedError, release_plan
+from tests.documents.proposal.owned_clusters import OWNED, improved, today as cluster
 from tests.support.pages import form_data
 from tests.support.projects import a_running_project, reloaded, save, with_node
-from tests.web.links.test_shared_proposal import ORDER, text_of
+from tests.web.links.client_pages import ORDER, text_of
+from tests.web.proposal.changes import MORE_MEMORY, create, days_of, draft_of, edit, publish
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
-
-MORE_MEMORY = with_node("HD-HV2", memory_gib=384)
-
-
-def create(web, row, *, follow=False):
-    return web.post(reverse("plan-proposal-create", args=[row.code]), follow=follow)
-
-
-def edit(web, row, values=None, *, follow=False):
-    """Save the editor with a price of 1,000 for every item and day, and with ``values``."""
-    url = reverse("plan-proposal", args=[row.code])
-    data = form_data(web.get(url))
-    data |= {name: "1000" for name in data if name.startswith(("price-", "day_rate"))}
-    return web.post(url, data | {"currency": "EUR"} | (values or {}), follow=follow)
-
-
-def draft_of(today, user):
-    return draft(reloaded(today), read_offer(current_offer(today)), user)
-
-
-def days_of(today, user):
-    return {
-        phase.name: phase.days for phase in draft_of(today, user).prepared.proposal.offer.phases
-    }
-
-
-def publish(today, user):
-    """Publish the draft, and return the URL of the client's page."""
-    with Printer() as printer:
-        release_proposal(
-            stored=current_offer(today), draft=draft_of(today, user), by=user, printer=printer
-        )
-    options = {"label": "Client", "days": 30, "shows": "proposal", "follows_releases": True}
-    return f"/s/{sharing.create_link(row=today, by=user, **options)[1]}/"
 
 
 def test_changes_are_priced_on_one_page_and_the_soundest_is_featured(web, team, alice):

@@ -14,16 +14,16 @@ from planner.services.offers.differences import differences
 from planner.services.plans.today import create_project
 from planner.services.projects.design_changes import changed_designs
 from tests.change_plan.own_work import with_work
-from tests.change_plan.schedule.test_dates import SATURDAYS, migration
+from tests.change_plan.schedule.dated_work import SATURDAYS, migration
 from tests.second_week.projects import from_vmware, memory_upgrade, replacement
-from tests.services.test_dates_with_progress import on
+from tests.services.started_work import on
 from tests.support.details import ANSWERS, DETAILS, enter, option_b, second_cluster, single
 from tests.support.generated import count_cases
 from tests.support.orders import WEEK, Order
 from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
-from tests.web.proposal.test_new_dates import tasks
-from tests.web.proposal.test_proposal import offer_of
+from tests.web.proposal.dates import tasks
+from tests.web.proposal.pricing import offer_of
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 

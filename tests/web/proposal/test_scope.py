@@ -11,7 +11,7 @@ from planner.services.offers.storing import current_offer, read_offer, save_offe
 from planner.services.plans.saving import create_plan
 from tests.support.builders import example
 from tests.support.pages import form_data
-from tests.web.proposal.test_running_cluster import create, draft_of, edit
+from tests.web.proposal.changes import create, draft_of, edit
 
 pytestmark = pytest.mark.django_db
 

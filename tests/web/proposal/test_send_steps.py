@@ -29,7 +29,7 @@ from planner.services.plans.stored_plan import snapshot
 from planner.services.teams.members import remove_member
 from tests.support.pages import form_data, markup
 from tests.support.projects import a_project, accept, current_status, plans_of
-from tests.web.proposal.test_proposal import price_names
+from tests.web.proposal.pricing import price_names
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 SEND = "Send the proposal to Nordsee Logistics"

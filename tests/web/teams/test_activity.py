@@ -14,7 +14,7 @@ from planner.services.plans.saving import create_plan, save_plan
 from planner.services.teams import audit, teams
 from planner.services.teams.audit_verification import first_broken_event
 from tests.support.builders import a_plan
-from tests.web.teams.test_policy import answers
+from tests.web.teams.forms import answers
 
 pytestmark = pytest.mark.everyday
 

@@ -3,21 +3,11 @@
 import pytest
 
 from planner.engine.core.text.client_names import normalize_client_name
-from planner.engine.schema import Client
 from planner.models import Guest, Plan as PlanRow
 from planner.services.clients import clients
 from planner.services.plans import recycle_bin
-from planner.services.plans.saving import create_plan
 from planner.services.teams.teams import create_team
-from tests.support.builders import a_plan
-
-
-def plan_for(team, by, client, title="A plan"):
-    return create_plan(team=team, plan=a_plan(title=title, client=Client(name=client)), by=by)
-
-
-def place(team, name, more=""):
-    return f"/teams/{team.pk}/clients/{clients.client_key(name)}/{more}"
+from tests.web.teams.forms import place, plan_for
 
 
 @pytest.fixture

@@ -12,6 +12,7 @@ from planner.services.plans.verdicts import settle_verdicts
 from planner.services.teams.team_policy import policy_of_team
 from tests.support.builders import example
 from tests.support.pages import markup
+from tests.web.teams.forms import answers
 
 pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 RULE = "host.balanced-power-plan"  # yields a recommendation for the plan below
@@ -22,15 +23,6 @@ def row(team, alice):
     plan = example("iscsi-6node-2022")
     plan = with_value(plan, "host/power_plan", "balanced")
     return create_plan(team=team, plan=plan, by=alice)
-
-
-def answers(page, *lines, **figures):
-    return {
-        "seen": page.context["seen"],
-        "rule": [rule for rule, _ in lines],
-        "choice": [choice for _, choice in lines],
-        **figures,
-    }
 
 
 def test_saving_team_policy_flags_plans_with_changed_verdict(sign_in, alice, team, row):

@@ -3,7 +3,6 @@
 from dataclasses import replace
 
 import pytest
-from django.test import Client as Web
 from django.urls import reverse
 
 from planner.engine import plan_json
@@ -13,6 +12,7 @@ from planner.models import LibraryEntry, Membership, Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from tests.support.builders import EXAMPLES, a_network, a_nic, a_node, a_plan
 from tests.web.design.pages import visit
+from tests.web.teams.forms import keep, web_of
 
 pytestmark = pytest.mark.django_db
 
@@ -33,17 +33,6 @@ PLAN = a_plan(
     vms=(VM,),
     cluster=Cluster(name="ACME-CL1"),
 )
-
-
-def web_of(user):
-    web = Web()
-    web.force_login(user)
-    return web
-
-
-def keep(user, row, what, name="Ours"):
-    address = reverse("plan-template", args=[row.code])
-    return web_of(user).post(address, {"what": what, "name": name}, follow=True)
 
 
 def add(user, row, entry, count=1):

@@ -17,37 +17,13 @@ from planner.engine.rules.checks.storage.array_ports import too_many_cables
 from planner.engine.rules.checks.storage.paths import single_path
 from planner.engine.rules.checks.storage.reach import array_missing_on_a_network
 from planner.engine.rules.checks.storage.replication import no_copy_in_another_site
-from planner.engine.schema import ArrayPort
+from tests.documents.chapters.array_designs import on_nodes
 from tests.support.builders import (
-    a_network,
-    a_nic,
     a_node,
-    a_plan,
     a_volume,
-    an_array,
-    an_interface,
     example,
     storage,
 )
-
-
-def on_nodes(second="10.0.1.2", port=None, **values):
-    """Return two nodes with a data cable and a mirror cable, and an array at their addresses."""
-    networks = {"Data": "10.0.1", "Sync": "10.0.2"}
-    nodes = (
-        a_node(
-            f"HV{number}",
-            nics=tuple(a_nic(name, direct_cable=True) for name in networks),
-            interfaces=tuple(an_interface(n, n, f"{net}.{number}") for n, net in networks.items()),
-        )
-        for number in (1, 2)
-    )
-    ports = tuple(
-        ArrayPort(name=name, controller=name, network="Data", address=address, **(port or {}))
-        for name, address in (("HV1", "10.0.1.1"), ("HV2", second))
-    )
-    plan = a_plan(*nodes, networks=tuple(a_network(name, "iscsi") for name in networks))
-    return storage(plan, type="iscsi", arrays=(an_array(ports=ports, rack="R1", **values),))
 
 
 @pytest.mark.parametrize("plan", [on_nodes(), on_nodes("10.0.1.12", runs_on_nodes=True)])

@@ -10,12 +10,9 @@ from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.html import document_engine
 from planner.engine.rules import check
 from planner.engine.schema import AcceptedFinding
+from tests.documents.chapters.configuration.reading import texts
 from tests.documents.conftest import example
 from tests.support.builders import a_node, a_plan, a_vm, a_volume, storage as with_storage
-
-
-def texts(table):
-    return [tuple(cell.text for cell in row) for row in table.rows]
 
 
 def test_undefined_template_variable_raises_lookup_error():

@@ -14,7 +14,7 @@ from planner.engine.documents.chapters.configuration.vms import MAX_ROWS, vms
 from planner.engine.documents.chapters.configuration.wiring import wiring
 from planner.engine.documents.content.blocks import Figure, Heading, Table, TableCell
 from planner.engine.documents.content.lean import fit_columns, lean
-from tests.documents.chapters.configuration.test_script_values import printed_text
+from tests.documents.chapters.configuration.reading import printed_text
 from tests.documents.corpus import for_every_plan, plan_named, random_answers, texts_of
 from tests.support.switches import without_links
 

@@ -1,6 +1,5 @@
 """Tests for the tables of switch ports on the teams' sheets."""
 
-import re
 from dataclasses import replace
 
 import pytest
@@ -8,9 +7,8 @@ import pytest
 from planner.engine.analysis.connections.cabled_ports import cabled_ports
 from planner.engine.core.paths import map_parts
 from planner.engine.designer.quick_start import quick_start
-from planner.engine.documents.chapters.configuration.port_tables import port_tables
-from planner.engine.documents.content.blocks import DASH, Panels, Table
 from planner.engine.schema import ArrayPort, Storage, Switch, VirtualSwitch
+from tests.documents.chapters.configuration.reading import one_row_per_port, rows_of
 from tests.documents.corpus import for_every_plan, plan_named
 from tests.support.builders import (
     a_network,
@@ -22,48 +20,6 @@ from tests.support.builders import (
     a_vm_nic,
     an_array,
 )
-
-
-def rows_of(plan):
-    """Return (switch, port, far end, untagged, tagged) for every printed row."""
-    blocks = [*port_tables(plan), *port_tables(plan, fibre_channel=True)]
-    blocks += [each.body[0] for e in blocks if isinstance(e, Panels) for each in e.panels]
-    rows = (
-        (
-            each.caption or row[0][1].text,
-            {label: cell.text.strip(DASH) for label, cell in row},
-        )
-        for each in blocks
-        if isinstance(each, Table)
-        for row in each.labeled_rows
-    )
-    return [
-        (name, *(row.get(e, "") for e in ("Port", "Cable to", "Untagged", "Tagged")))
-        for name, row in rows
-    ]
-
-
-def expand(text):
-    """Yield the names in a list such as "HV01 to HV03 and HV07"."""
-    for item in re.split(", | and ", text):
-        if match := re.fullmatch(r"(.*?)(\d+)(\D*) to \1(\d+)\3", item):
-            start, first, end, last = match.groups()
-            for number in range(int(first), int(last) + 1):
-                yield f"{start}{number:0{len(first)}}{end}"
-        else:
-            yield item
-
-
-def one_row_per_port(plan):
-    for switch, ports, far_end, *vlans in rows_of(plan):
-        mark = "*" if ports.endswith("*") else ""
-        numbers = list(expand(ports.rstrip("*")))
-        ends = [far_end] * len(numbers)
-        names, is_merged, devices = far_end.partition(" of ")
-        if is_merged and switch != "Not chosen yet":
-            ends = [f"{device} {name}" for device in expand(devices) for name in expand(names)]
-        for number, end in zip(numbers, ends, strict=True):
-            yield (switch, number + mark, end, *vlans)
 
 
 def test_more_nodes_add_no_rows():

@@ -9,12 +9,7 @@ from planner.engine.analysis.unnamed_vms import unnamed_vms
 from planner.engine.core.plan import at_least
 from planner.engine.documents.build_steps.data_file import plan_data
 from planner.engine.documents.build_steps.psd1 import Shown
-from planner.engine.documents.chapters.configuration.nodes import nodes
-from planner.engine.documents.chapters.configuration.settings import settings
-from planner.engine.documents.chapters.configuration.storage_layout import storage_layout
-from planner.engine.documents.chapters.configuration.vms import vms
-from planner.engine.documents.chapters.configuration.wiring import cabling, wiring
-from planner.engine.documents.content.blocks import Table, Text
+from tests.documents.chapters.configuration.reading import printed_text
 from tests.documents.corpus import for_every_plan, plan_named
 
 pytestmark = pytest.mark.slow
@@ -141,34 +136,6 @@ CODES = {
     "MemoryDump": {1: "(Complete|Active)", 2: "Kernel", 3: "Small", 7: "Automatic"},
     "PolicyNumber": {1: "Fail", 2: "Round", 3: "Round.*Subset", 4: "Least", 5: "Weigh", 6: "Least"},
 }
-RANGE = re.compile(r"(\S*?)(\d+)(\D*?) to \1(\d+)\3")
-
-
-def printed_text(plan):
-    """Return the configuration chapters with a line per row, each value after its label."""
-    blocks = (
-        *nodes(plan),
-        *cabling(plan),
-        *wiring(plan),
-        *storage_layout(plan),
-        *settings(plan),
-        *vms(plan),
-    )
-    lines = [block.text for block in blocks if isinstance(block, Text)]
-    for table in (block for block in blocks if isinstance(block, Table)):
-        labels = [heading.label for heading in table.headings]
-        for row in table.rows:
-            texts = [cell.text.replace("\n", " ") for cell in row]
-            pairs = [texts] if labels == ["Setting", "Value"] else zip(labels, texts, strict=True)
-            lines.append(" | ".join(map(": ".join, pairs)))
-        lines.append(table.note)
-    text = re.sub(r"(?<=\d),(?=\d{3})", "", "\n".join(lines)).replace("\u202f", " ")
-    text = re.sub(r"(?<=\b[0-9a-fA-F]{2}):(?=[0-9a-fA-F]{2}\b)", "", text) + f"\n{text}"  # WWNs
-    return RANGE.sub(lambda found: f"{found[0]} ({' '.join(names_in(*found.groups()))})", text)
-
-
-def names_in(start, first, end, last):
-    return (f"{start}{each:0{len(first)}}{end}" for each in range(int(first), int(last) + 1))
 
 
 def leaves(value, key=""):

@@ -29,7 +29,7 @@ from planner.engine.documents.prerequisites.network import network
 from planner.engine.documents.prerequisites.storage import storage
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
-from tests.documents.chapters.design.test_opening_chapters import summary_of
+from tests.documents.chapters.reading import summary_of
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 
 TWO_SITES = "design:two_sites"

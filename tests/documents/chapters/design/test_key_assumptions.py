@@ -6,7 +6,7 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.designer.topics import assumed_topics
 from planner.engine.documents.prerequisites.assumed import assumed_statements
 from planner.engine.schema import Certification
-from tests.documents.chapters.design.test_opening_chapters import TWO_NODES, text_of
+from tests.documents.chapters.reading import TWO_NODES, text_of
 from tests.documents.corpus import plan_named, sheets_of
 
 SAS = "answers:2019-sas"

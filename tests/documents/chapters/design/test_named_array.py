@@ -7,11 +7,11 @@ import pytest
 from planner.engine.core.editing.assumptions import confirm, is_assumed
 from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import WRITE_IN
-from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.documents.open_questions import open_questions
 from planner.engine.documents.open_questions.array_support import ARRAY_SUPPORT
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
+from tests.documents.chapters.array_designs import answered
 from tests.support.printed_jobs import (
     FC,
     ISCSI,
@@ -29,10 +29,6 @@ from tests.support.running import running_cluster
 
 STANDBY = ("storage", "arrays", "SAN01", "standby_controller")
 SUPPORT = "storage/arrays/*/supports_design"
-
-
-def answered(plan, **answers):
-    return change_answers(plan, answers_of(plan).given(**answers))
 
 
 def specifications(plan, text):

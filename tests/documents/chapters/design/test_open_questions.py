@@ -22,10 +22,10 @@ from planner.engine.rules.report import GRAVE
 from planner.engine.rules.stages import STAGES
 from tests.documents.conftest import INFO
 from tests.documents.corpus import plan_named, texts_of
+from tests.documents.proposal.reading import no_pictures
 from tests.documents.replacements import replacement
-from tests.documents.test_unread_nodes import LAST, read_without_last_node
-from tests.project.test_text_stays_text import no_pictures
-from tests.rules.test_missing_values import with_gaps
+from tests.documents.unread_nodes import LAST, read_without_last_node
+from tests.rules.gaps import with_gaps
 from tests.support.generated import count_cases
 from tests.support.running import running_cluster
 

@@ -13,7 +13,6 @@ from planner.engine.analysis.failures import Component, failure_matrix, simulate
 from planner.engine.analysis.placement.drain import drain_node
 from planner.engine.analysis.placement.tolerance import placement_tolerance
 from planner.engine.documents.chapters.design.decisions import decisions
-from planner.engine.documents.chapters.design.overview import overview
 from planner.engine.documents.chapters.design.resilience import sized_failures
 from planner.engine.documents.chapters.design.sizing import sizing
 from planner.engine.documents.chapters.design.summary import describe_design
@@ -23,19 +22,9 @@ from planner.engine.documents.chapters.reasoning.remediations import remediation
 from planner.engine.documents.content.blocks import Table
 from planner.engine.rules import check
 from planner.engine.schema import Certification, Quorum, Witness
-from tests.documents.conftest import INFO, html_of
-from tests.documents.corpus import for_every_plan, plan_named, texts_of
-
-TWO_NODES = "example:iscsi-2node-2025"
-
-
-def text_of(blocks):
-    return " ".join(filter(None, texts_of(blocks)))
-
-
-def summary_of(plan):
-    report = check(plan)
-    return text_of(overview(plan, report, INFO))
+from tests.documents.chapters.reading import TWO_NODES, summary_of, text_of
+from tests.documents.conftest import html_of
+from tests.documents.corpus import for_every_plan, plan_named
 
 
 def figure(cell):

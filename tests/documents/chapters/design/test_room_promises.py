@@ -11,9 +11,9 @@ from planner.engine.analysis.connections.route_cables import cables_by_route
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.chapters.reasoning.room_failures import room_conditions
-from tests.documents.proposal.test_commercial_terms import line, scope
-from tests.documents.proposal.test_promises import sections, text_of
-from tests.documents.test_parts import blocks_of
+from tests.documents.chapters.reading import blocks_of
+from tests.documents.proposal.terms import line, scope
+from tests.documents.proposal.texts import sections, text_of
 
 SERVICES = "core network, gateway, DNS and Active Directory do not depend on one"
 LICENSE = "Any license that the storage vendor requires for replication"

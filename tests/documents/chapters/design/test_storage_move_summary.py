@@ -1,8 +1,8 @@
 """Tests for what the approver learns about the time that storage moves take."""
 
 from planner.engine.designer.changes.planned_changes import add_node, replace_array
-from tests.change_plan.test_storage_moves import nested_pool, on_array, without_disks
-from tests.documents.change_steps.test_safeguards import first_page
+from tests.change_plan.storage_changes import nested_pool, on_array, without_disks
+from tests.documents.change_steps.reading import first_page
 
 
 def test_approver_sees_the_wait_for_rebalancing():

@@ -22,7 +22,7 @@ from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from planner.engine.rules.stages import stage_of
 from planner.engine.schema import Quorum, Witness
-from tests.documents.chapters.design.test_opening_chapters import TWO_NODES, summary_of, text_of
+from tests.documents.chapters.reading import TWO_NODES, summary_of, text_of
 from tests.documents.conftest import INFO
 from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
 from tests.support.running import running_cluster

@@ -11,7 +11,7 @@ from planner.engine.documents.chapters.design.resilience import describe_growth
 from planner.engine.documents.chapters.operations.recovery import recovery_table
 from planner.engine.documents.chapters.reasoning.failure_summary import failure_table
 from planner.engine.schema import CapacityPolicy, Directory, Quorum, RecoveryGroup, Witness
-from tests.documents.chapters.design.test_opening_chapters import TWO_NODES, summary_of, text_of
+from tests.documents.chapters.reading import TWO_NODES, summary_of, text_of
 from tests.documents.corpus import NAMES, plan_named
 
 SAS = "answers:2019-sas"

@@ -5,7 +5,7 @@ import pytest
 from planner.engine.documents.chapters.configuration.values import values
 from planner.engine.documents.content.blocks import Table
 from planner.engine.documents.deal.uncounted import may_also_need
-from tests.documents.proposal.test_promises import text_of
+from tests.documents.proposal.texts import text_of
 from tests.support.printed_jobs import (
     FC,
     changed,

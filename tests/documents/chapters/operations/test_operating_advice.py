@@ -4,23 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from planner.engine.documents.acceptance.numbered import numbered_tests
 from planner.engine.documents.acceptance.vms import MAINTENANCE
 from planner.engine.documents.chapters.configuration.settings import settings
 from planner.engine.documents.chapters.configuration.vms import vms
 from planner.engine.documents.chapters.design.sizing import sizing
-from planner.engine.documents.chapters.operations.procedures import procedures
 from planner.engine.schema import Assumption
 from tests.documents.build_steps.plans import by_key, printed
+from tests.documents.chapters.reading import acceptance, procedure
 from tests.documents.corpus import plan_named, texts_of
-
-
-def procedure(plan, occasion):
-    return " ".join(each.work for each in procedures(plan) if each.occasion == occasion)
-
-
-def acceptance(plan):
-    return {test.title: test for _, tests in numbered_tests(plan) for test in tests}
 
 
 def is_in_order(text, *phrases):

@@ -8,7 +8,7 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.acceptance.vms import MAINTENANCE
 from planner.engine.documents.chapters.work.acceptance import untested_failures
 from planner.engine.schema import Quorum, Witness
-from tests.documents.chapters.operations.test_operating_advice import acceptance, procedure
+from tests.documents.chapters.reading import acceptance, procedure
 from tests.documents.corpus import plan_named
 
 ANSWERS = {"windows_server": "2022", "nics": "4 x 25", "vms": "6 x 2/8/100, 1 x 4/16/200"}

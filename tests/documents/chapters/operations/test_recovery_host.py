@@ -11,7 +11,7 @@ from planner.engine.documents.work import work_stages
 from planner.engine.offers.clusters import plan_of_clusters
 from planner.services.plans.saving import create_plan
 from tests.agreement.extras import Job, design, stored
-from tests.documents.proposal.test_promises import text_of
+from tests.documents.proposal.texts import text_of
 from tests.support.projects import reloaded
 from tests.support.requests import (
     SECOND_SITE,

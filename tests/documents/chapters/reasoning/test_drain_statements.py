@@ -16,8 +16,8 @@ from planner.engine.documents.chapters.reasoning.node_drain import (
 )
 from planner.engine.documents.proposal.facts import Facts
 from planner.engine.rules import check
-from tests.analysis.placement.test_drain_processors import AMD, INTEL, NEW_XEON, OLD_XEON, cluster
-from tests.documents.chapters.design.test_opening_chapters import summary_of
+from tests.analysis.sample_clusters import AMD, INTEL, NEW_XEON, OLD_XEON, cluster
+from tests.documents.chapters.reading import summary_of
 
 pytestmark = pytest.mark.slow
 

@@ -1,7 +1,7 @@
 from planner.engine.documents.chapters.reasoning.failures import restart_blocks
 from planner.engine.documents.content.blocks import Text
 from planner.engine.schema import CapacityPolicy
-from tests.documents.chapters.configuration.test_chapter_tables import texts
+from tests.documents.chapters.configuration.reading import texts
 from tests.support.builders import a_node, a_plan, a_vm
 
 

@@ -8,7 +8,7 @@ from planner.engine.documents.build_plan import build_plan
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.importers.cluster_report import read_cluster_report
 from planner.engine.rules import check
-from tests.as_built.test_comparison import without_witness
+from tests.as_built.drift import without_witness
 from tests.designs.windows_2019 import set_with_iscsi
 from tests.support.cluster_reports import report_of
 

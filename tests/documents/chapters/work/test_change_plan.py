@@ -1,7 +1,6 @@
 """Tests the documents of a planned change to a running cluster."""
 
 import io
-import zipfile
 from dataclasses import replace
 
 import docx
@@ -18,7 +17,6 @@ from planner.engine.diagrams.cluster.labels import SPEC
 from planner.engine.documents.build_plan import annex
 from planner.engine.documents.build_progress import build_state, step_progress
 from planner.engine.documents.build_workbook.workbook import register_workbook
-from planner.engine.documents.build_zip import pack
 from planner.engine.documents.content.blocks import TEXT_WIDTH_MM, Panels, Table
 from planner.engine.documents.content.document_info import Attempt
 from planner.engine.documents.content.one_page import MM_PER_POINT
@@ -28,38 +26,19 @@ from planner.engine.documents.open_questions import due_questions
 from planner.engine.documents.printing import build_plan_document
 from planner.engine.documents.proposal.english.change_downtime import client_downtime
 from planner.engine.documents.word.writer import write_word
-from planner.engine.documents.work import work_stages
 from planner.engine.rules import check
 from tests.documents.change_steps.changes import CHANGES, change, sound
+from tests.documents.chapters.work.reading import blocks_of, kit_scripts, steps_of, text_of
 from tests.documents.conftest import INFO, ISSUED
-from tests.documents.corpus import texts_of
-from tests.project.test_text_stays_text import no_pictures
+from tests.documents.proposal.reading import no_pictures
 from tests.support.kept_hosts import fully_validated
 
 pytestmark = pytest.mark.slow
 
 
-def text_of(plan, part=None, info=INFO):
-    return "\n".join(texts_of(build_plan_document(plan, info, part)))
-
-
-def blocks_of(plan, kind, part=None):
-    sections = build_plan_document(plan, INFO, part).sections
-    return [block for section in sections for block in section.body if isinstance(block, kind)]
-
-
 def sheet_rows(plan):
     tables = blocks_of(plan, Table, "preparation")
     return [[cell.text for cell in row] for table in tables for row in table.rows]
-
-
-def steps_of(plan):
-    return [step for stage in work_stages(plan) for step in stage.steps]
-
-
-def kit_scripts(plan):
-    with zipfile.ZipFile(io.BytesIO(pack(plan, INFO, b""))) as kit:
-        return {name: kit.read(name) for name in kit.namelist() if ".ps" in name}
 
 
 @pytest.mark.parametrize("name", CHANGES)

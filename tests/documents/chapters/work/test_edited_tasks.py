@@ -14,11 +14,10 @@ from planner.engine.documents.printing import build_plan_document
 from planner.engine.documents.word.writer import write_word
 from planner.engine.schema import OwnTask, TaskEdit
 from tests.change_plan.own_work import improved, with_work
-from tests.change_plan.schedule.test_windows import SUNDAYS
-from tests.change_plan.test_own_edits import new_cluster
-from tests.change_plan.test_tasks import sound
+from tests.change_plan.running_clusters import new_cluster, sound
+from tests.change_plan.schedule.dated_work import SUNDAYS
 from tests.documents.conftest import INFO, html_of
-from tests.project.test_text_stays_text import no_pictures
+from tests.documents.proposal.reading import no_pictures
 
 pytestmark = pytest.mark.slow
 

@@ -4,17 +4,13 @@ import io
 import re
 from collections import Counter
 from dataclasses import replace
-from functools import cache
 
 import pytest
 from pypdf import PdfReader
 
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
-from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.changes.planned_changes import (
-    replace_array,
-    replace_servers,
     upgrade_windows,
 )
 from planner.engine.documents.build_steps.model import once
@@ -25,62 +21,25 @@ from planner.engine.documents.change_steps import task_steps
 from planner.engine.documents.change_steps.blank_scopes import BlankScopes
 from planner.engine.documents.content.blocks import Table
 from planner.engine.documents.content.document_info import Attempt
-from planner.engine.documents.content.steps import Caution, Checklist, Commands, StepBlock
+from planner.engine.documents.content.steps import Caution, Checklist, Commands
 from planner.engine.documents.printing import build_plan_document
 from planner.engine.schema import OwnStep, OwnWork, StepNote
-from planner.engine.schema.work import MaintenanceWindow, TaskEdit
+from planner.engine.schema.work import TaskEdit
 from tests.change_plan.random_changes import random_change
-from tests.documents.change_steps.changes import CHANGES, SERVER, change, sound
+from tests.documents.change_steps.changes import CHANGES, change
+from tests.documents.chapters.work.repeated_tasks import (
+    REPEATING,
+    blocks_of,
+    cluster,
+    more_memory,
+    planned,
+)
 from tests.documents.conftest import INFO
 from tests.support.blanks import blank_values
 from tests.support.clusters import for_any_cluster
 from tests.support.folded import printed_for
 
 pytestmark = pytest.mark.slow
-
-
-@cache
-def cluster(nodes=3, **answers):
-    return sound(servers=[SERVER] * nodes, vms="4 x 2/8/120", node_names=None, **answers)
-
-
-@cache
-def more_memory():
-    return with_value(start_change(sound()), "nodes/*/memory_gib", 512)
-
-
-def in_place(plan):
-    return with_value(plan, "work/upgrade_method", "in_place")
-
-
-def two_rounds():
-    return in_place(replace(start_change(cluster(windows_server="2016")), windows_server="2022"))
-
-
-def waves():
-    plan = replace_array(replace_servers(sound(vms="12 x 2/8/400")))
-    window = MaintenanceWindow(days=("saturday",), starts="20:00", hours=6, first_day="2027-01-09")
-    return with_value(with_value(plan, "nodes/*/processor/vendor", "amd"), "work/window", window)
-
-
-REPEATING = {
-    "three_nodes": lambda: upgrade_windows(cluster()),
-    "known_values": lambda: upgrade_windows(replace(cluster(), assumed=())),
-    "in_place": lambda: in_place(upgrade_windows(cluster())),
-    "two_rounds": two_rounds,
-    "waves": waves,
-    "three_servers": lambda: replace_servers(cluster()),
-}
-
-
-@cache
-def planned(name):
-    return REPEATING[name]() if name in REPEATING else change(name)
-
-
-def blocks_of(plan, kind=StepBlock, info=INFO):
-    sections = build_plan_document(plan, info, "build").sections
-    return [block for section in sections for block in section.body if isinstance(block, kind)]
 
 
 def evaluate(file_lines, task_line):

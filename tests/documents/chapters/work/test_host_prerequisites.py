@@ -7,21 +7,11 @@ import pytest
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_workbook.cable_sheet import cables
 from planner.engine.documents.chapters.work.prerequisites import firewall_table
-from planner.engine.documents.prerequisites import prerequisites
-from tests.documents.chapters.configuration.test_port_tables import one_row_per_port
+from tests.documents.chapters.configuration.reading import one_row_per_port
+from tests.documents.chapters.work.reading import ISCSI, asked, step_of
 from tests.support.builders import a_vm, a_vm_nic, example
 
-ISCSI = example("iscsi-2node-2025")
 POOL = example("s2d-4node-2022")
-
-
-def asked(plan):
-    needs = (need for found in prerequisites(plan).values() for need in found)
-    return {need.what: " ".join(need.values) for need in needs}
-
-
-def step_of(plan, key):
-    return next(step for phase in steps(plan) for step in phase.steps if step.key == key)
 
 
 def with_nodes(plan, **values):

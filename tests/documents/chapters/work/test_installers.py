@@ -1,37 +1,27 @@
 """Each piece of work has one owner, on whom the steps, the sheets and the proposal agree."""
 
 from dataclasses import replace
-from functools import cache
 
 import pytest
 
-import clusterwright
 from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.core.running.baseline import start_change
 from planner.engine.documents.change_steps import task_steps
-from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.proposal.english.offered_work import client_duties, offered_work
-from planner.engine.documents.proposal.preparation import prepare
 from planner.engine.documents.work import work_stages
 from planner.engine.schema import TaskEdit
 from tests.change_plan.own_work import with_work
-from tests.change_plan.schedule.test_dates import memory_upgrade
-from tests.change_plan.test_tasks import more_memory
+from tests.change_plan.running_clusters import more_memory
+from tests.change_plan.schedule.dated_work import memory_upgrade
+from tests.documents.chapters.work.sold_work import added_node, designed, proposal_for
 from tests.documents.corpus import sheets_of, texts_of
 from tests.documents.replacements import SOUND, replacement
-from tests.support.offers import offer_for
 from tests.support.printed_jobs import all_steps, step_text
 from tests.support.requests import request_for, with_backup
 from tests.support.running import running_cluster
 
 BALANCER = "AutoBalancerMode"
-
-
-@cache
-def designed(scenario=None, storage="iSCSI", vms="4 x 2/8/100"):
-    answers = {"scenario": scenario, "nodes": 2, "storage": storage, "vms": vms}
-    return clusterwright.quick_start({name: value for name, value in answers.items() if value})
 
 
 def steps_of(plan, action):
@@ -45,11 +35,6 @@ def instructions(plan, action):
 def sheet(plan, team):
     (section,) = (each for each in sheets_of(plan) if each.title == f"For the {team} team")
     return " ".join(texts_of(section.body))
-
-
-def proposal_for(plan):
-    info = DocumentInfo(made_on="2027-01-04")
-    return prepare(offer_for({"A": plan}), {"A": plan}, info).proposal
 
 
 def setup_duties(plan):
@@ -115,11 +100,6 @@ def test_client_restores_and_the_engineer_checks_the_backups_before_the_work():
 
     assert instructions(plan, "verify-backups").startswith("Have the client")
     assert "last backup" in instructions(plan, "pause-backups")
-
-
-@cache
-def added_node():
-    return clusterwright.changes(running_cluster(**SOUND), add_nodes=1).plan
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from planner.engine.documents.deal.price_lines import suggested_lines
 from planner.engine.offers.schema import Offer
 from planner.engine.schema import FixedWave, OwnedLicenses
 from tests.change_plan.migrations import with_work
-from tests.documents.proposal.test_running_cluster import prepared
+from tests.documents.proposal.owned_clusters import prepared
 from tests.support.kept_hosts import HOST, one_kept_host
 
 

@@ -20,7 +20,7 @@ from planner.engine.vmware.task_calendar import task_calendar
 from planner.engine.vmware.wave_workbook import wave_workbook
 from tests.change_plan.migrations import migration, servers, vm, with_work
 from tests.change_plan.replacements import replacement
-from tests.documents.proposal.test_promises import sections, text_of
+from tests.documents.proposal.texts import sections, text_of
 
 SATURDAYS = MaintenanceWindow(days=("saturday",), starts="20:00", hours=4, first_day="2027-03-06")
 

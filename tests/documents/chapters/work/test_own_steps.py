@@ -20,7 +20,7 @@ from planner.engine.documents.work import work_stages
 from planner.engine.schema import OwnStep, OwnWork, StepNote
 from tests.documents.change_steps.changes import CHANGES, change
 from tests.documents.conftest import INFO, html_of
-from tests.project.test_text_stays_text import no_pictures
+from tests.documents.proposal.reading import no_pictures
 from tests.support.builders import example
 
 BUILD = example("iscsi-2node-2025")

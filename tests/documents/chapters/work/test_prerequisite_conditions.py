@@ -7,7 +7,7 @@ import pytest
 from planner.engine.documents.build_steps.data_file import cluster_data
 from planner.engine.documents.chapters.work.prerequisites import firewall_table
 from planner.engine.offers.bill_of_materials import bill_of_materials
-from tests.documents.chapters.work.test_host_prerequisites import ISCSI, asked, step_of
+from tests.documents.chapters.work.reading import ISCSI, asked, step_of
 from tests.documents.corpus import plan_named, sheets_of
 from tests.support.builders import example
 

@@ -20,16 +20,16 @@ from planner.engine.documents.prerequisites import prerequisites
 from planner.engine.rules import check
 from planner.engine.vmware.task_calendar import task_calendar
 from tests.change_plan.migrations import migration, vm, with_work
-from tests.change_plan.new_cluster.test_even_waves import (
+from tests.change_plan.new_cluster.moves import (
     LARGE_FIRST,
     SATURDAYS,
     as_stored,
     replacement,
     with_backup_server,
 )
+from tests.documents.build_steps.kept_sites import text_of
 from tests.documents.build_steps.plans import listed
-from tests.documents.build_steps.test_kept_hosts import text_of
-from tests.documents.proposal.test_kept_hosts import esxi, standalone, work_of
+from tests.documents.proposal.jobs import esxi, standalone, work_of
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts, with_ordered_memory
 
 

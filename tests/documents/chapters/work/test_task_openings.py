@@ -9,7 +9,7 @@ from planner.engine.documents.change_chapters.task_openings import opening
 from planner.engine.documents.content.blocks import Panels
 from planner.engine.schema import TaskEdit
 from tests.change_plan.own_work import with_work
-from tests.change_plan.test_tasks import sound
+from tests.change_plan.running_clusters import sound
 
 
 @pytest.mark.parametrize("is_edited", [False, True])

@@ -2,11 +2,10 @@
 
 import pytest
 
-from tests.change_plan.test_upgrade_methods import upgrade
+from tests.change_plan.running_clusters import upgrade
 from tests.documents.change_steps.changes import sound
-from tests.documents.chapters.work.test_change_plan import text_of
-from tests.documents.proposal.test_buyer_figures import whole
-from tests.documents.proposal.test_promises import sections
+from tests.documents.chapters.work.reading import text_of
+from tests.documents.proposal.texts import sections, whole
 
 pytestmark = pytest.mark.slow
 

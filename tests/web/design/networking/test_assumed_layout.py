@@ -9,8 +9,8 @@ from planner.engine.rules import RULES, check
 from planner.engine.rules.port_layout import CARD_RULES, TRAFFIC_RULES, depends_on_guessed_layout
 from planner.web.links.plan_overview import plan_overview
 from planner.web.parts.wizard_steps import passed_checks
-from tests.documents.chapters.work.test_change_plan import text_of
-from tests.documents.proposal import test_promises as proposal
+from tests.documents.chapters.work.reading import text_of
+from tests.documents.proposal import texts as proposal
 from tests.support.running import running_cluster
 from tests.web.design.pages import LAST, Page, open_step
 

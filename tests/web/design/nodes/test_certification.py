@@ -1,27 +1,15 @@
 """Tests for the Certification step's rows, one for each kind of server and card."""
 
-from dataclasses import replace
-
 import pytest
 
-from planner.engine.core.editing.assumptions import assumed_places, confirm
-from planner.engine.core.paths import map_parts, replace_at, with_value
+from planner.engine.core.paths import replace_at, with_value
 from planner.engine.designer.networks.nic_cards import card_model
-from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
 from planner.engine.schema import Certification
 from planner.web.parts.wizard_steps.hardware_models import models_of
 from tests.support.stored import now
+from tests.web.design.nodes.hardware import PLAN, with_cards
 from tests.web.design.pages import open_step
-
-PLAN = quick_start({"nodes": 2})
-
-
-def with_cards(plan):
-    """Return the plan with two entered cards that have the same kind of port."""
-    cards = {"NIC1": "Onboard", "NIC2": "Onboard", "NIC3": "Card 2", "NIC4": "Card 2"}
-    plan = map_parts(plan, "nodes/*/nics/*", lambda _, nic: replace(nic, card=cards[nic.name]))
-    return confirm(plan, assumed_places(plan), ["nodes/*/nics/*/card"])
 
 
 def status_field(page, word):

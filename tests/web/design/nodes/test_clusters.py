@@ -10,7 +10,7 @@ from planner.engine.core.plan import Plan
 from planner.engine.core.running.kept_hosts import existing_hosts, kept_hosts
 from planner.engine.core.running.ownership import existing_server
 from planner.engine.importers.server_list import ServerOffer
-from planner.engine.importers.vms.inventory import Inventory, SourceHost, SourceVm
+from planner.engine.importers.vms.inventory import Inventory
 from planner.engine.schema import Client
 from planner.engine.vmware.existing_vms import CountRules
 from planner.models import Plan as PlanRow
@@ -20,24 +20,10 @@ from planner.services.workload.import_vms import count_vms
 from planner.services.workload.moves import change_settings, stored_move
 from tests.support.kept_hosts import three_esxi_hosts, with_ordered_memory
 from tests.support.vm_imports import add_export
+from tests.web.design.nodes.hardware import EXPORT, a_vm
 
 pytestmark = pytest.mark.django_db
 SERVER = ServerOffer(name="R760", cores=32, memory_gib=512, price=14_000)
-
-
-def a_vm(row, name, cluster, power="on"):
-    return SourceVm(row, name, f"vm-{row}", cluster, power, vcpus=4, memory_gib=16)
-
-
-EXPORT = Inventory(
-    "RVTools",
-    (
-        *(a_vm(at, f"app{at}", "Production") for at in range(2, 6)),
-        *(a_vm(at, f"web{at}", "DMZ") for at in range(6, 8)),
-        a_vm(8, "old", "DMZ", power="off"),
-    ),
-    hosts=(SourceHost("esx1", "Production"), SourceHost("esx2", "DMZ")),
-)
 
 
 @pytest.fixture

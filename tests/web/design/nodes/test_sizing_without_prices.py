@@ -16,7 +16,7 @@ from tests.support.builders import a_node, a_plan, a_vm, example
 from tests.support.commands import ROOT
 from tests.support.pages import form_data
 from tests.support.vm_imports import add_export
-from tests.web.design.nodes.test_clusters import EXPORT
+from tests.web.design.nodes.hardware import EXPORT
 
 pytestmark = pytest.mark.django_db
 RVTOOLS = ROOT / "tests/data/rvtools" / "rvtools-small-complete.xlsx"

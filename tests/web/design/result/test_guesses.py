@@ -7,11 +7,11 @@ from planner.engine.core.running.stored_baseline import starts_from
 from planner.models import Guest, Project
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
-from tests.change_plan.guesses.test_guesses import cluster
+from tests.change_plan.guesses.guessed_clusters import cluster
 from tests.support.pages import form_data
 from tests.support.running import running_cluster
 from tests.web.design.pages import Page, browser_of, open_step, visit
-from tests.web.design.wizard.test_running_cluster import last_step, post_changes
+from tests.web.design.running_clusters import last_step, post_changes
 
 QUESTION = "Does a domain controller run outside the cluster?"
 

@@ -8,34 +8,22 @@ from planner.engine.core.running.baseline import start_change
 from planner.engine.core.running.health import was_found_healthy, without_health
 from planner.engine.documents.build_progress import step_progress
 from planner.engine.documents.printing import build_plan_document
-from planner.engine.importers.cluster_report import new_plan
 from planner.engine.rules import check
 from planner.engine.schema import Witness
 from planner.services.build.build_records import mark_tasks_complete
 from planner.services.plans.copying import duplicate_plan
 from planner.services.plans.today import become_today, plan_change
-from tests.documents.chapters.work.test_change_plan import INFO
-from tests.support.builders import example
-from tests.support.cluster_reports import parsed, report_of
+from tests.documents.conftest import INFO
 from tests.support.faults import DEAD_NIC, SEEN_ON, TYPED, WITNESS, cluster_with, fault
 from tests.support.stored import now
 from tests.web.design.pages import LAST, Page, open_step
+from tests.web.design.running_clusters import reported
 
 
 def post(web, row, **data):
     row.refresh_from_db()
     url = reverse("plan-health", args=[row.code])
     return Page(web, web.post(url, {"version": row.version, **data}, follow=True))
-
-
-def reported(name="iscsi-6node-2022"):
-    """Return a report's plan, with the storage details that the generated report lacks."""
-    plan = new_plan(parsed(report_of(example(name))))
-    if plan.storage.arrays:
-        plan = with_value(plan, "storage/volumes/*/file_system", "ntfs")
-    else:
-        plan = with_value(plan, "storage/volumes/*/resiliency", "three_way_mirror")
-    return cluster_with(plan=plan)
 
 
 def cabled(*numbers):

@@ -7,7 +7,7 @@ from lxml import html
 
 from planner.services.plans.today import create_project
 from planner.web.design.result.new_cluster import CopyRateForm
-from tests.change_plan.new_cluster.test_new_cluster import with_new_array
+from tests.change_plan.new_cluster.moves import with_new_array
 from tests.support.stored import now
 
 

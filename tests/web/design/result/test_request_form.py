@@ -8,12 +8,12 @@ from planner.engine.core.paths import with_value
 from planner.models import Plan as PlanRow
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.today import create_project
-from tests.designer.changes.test_new_cluster import new_cluster
+from tests.designer.changes.editing import new_cluster
 from tests.recommendation.designs import client_cluster
 from tests.support.pages import form_data
 from tests.support.running import running_cluster
 from tests.support.stored import now
-from tests.web.design.wizard.test_running_cluster import last_step, post_changes
+from tests.web.design.running_clusters import last_step, post_changes
 
 
 @pytest.fixture

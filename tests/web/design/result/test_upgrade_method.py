@@ -7,7 +7,7 @@ import clusterwright
 from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import hours
 from planner.services.plans.today import create_project
-from tests.change_plan.test_upgrade_methods import upgrade
+from tests.change_plan.running_clusters import upgrade
 from tests.documents.change_steps.changes import sound
 from tests.support.stored import now
 from tests.web.design.pages import Page, open_step

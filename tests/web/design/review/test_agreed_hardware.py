@@ -10,7 +10,7 @@ from planner.engine.rules import Level, check
 from planner.services.plans.designing import held_back
 from planner.services.plans.today import create_project
 from tests.second_week.projects import replacement
-from tests.services.plans.test_started_migration import tick
+from tests.services.started_work import tick
 from tests.support.projects import a_running_project, plans_of, reloaded, save
 from tests.support.stored import now
 from tests.web.design.pages import open_step

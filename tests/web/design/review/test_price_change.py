@@ -9,8 +9,8 @@ from tests.documents.change_steps.changes import sound
 from tests.support.kept_hosts import three_esxi_hosts
 from tests.support.projects import reloaded
 from tests.web.design.pages import open_step
-from tests.web.design.review.test_review import effects, headline, one_more_node
-from tests.web.proposal.test_running_cluster import create, edit
+from tests.web.design.running_clusters import effects, headline, one_more_node
+from tests.web.proposal.changes import create, edit
 
 pytestmark = pytest.mark.everyday
 

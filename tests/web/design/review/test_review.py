@@ -18,26 +18,14 @@ from planner.services.offers.storing import create_offer
 from planner.services.releases import release_plan
 from planner.web.design.review import price_change
 from tests.documents.change_steps.changes import sound
-from tests.documents.test_beside_cluster import with_unassigned_space
+from tests.documents.replacements import with_unassigned_space
 from tests.support.builders import example
 from tests.support.jobs import open_page, three_nic_plan
 from tests.support.kept_hosts import standalone_hosts
 from tests.support.projects import a_project, accept, release
 from tests.support.stored import now
 from tests.web.design.pages import browser_of, open_step, step_after
-
-
-def headline(page):
-    assert page.is_review
-    return page.texts("//*[@class='lede']")[0]
-
-
-def effects(page):
-    return page.texts("//*[@class='effects']//p")
-
-
-def one_more_node(web, row):
-    return open_step(web, row, "nodes", nodes=4).submit()
+from tests.web.design.running_clusters import effects, headline, one_more_node
 
 
 def offer_with(row, prices, by):

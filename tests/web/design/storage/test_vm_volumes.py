@@ -8,12 +8,11 @@ from planner.engine.core.paths import with_value
 from planner.engine.designer.changes.planned_changes import add_node
 from planner.models import Guest
 from planner.services.plans.today import create_project
-from tests.change_plan.guesses.test_guess_table import FULL_ARRAY, new_cluster
-from tests.change_plan.guesses.test_guesses import cluster, guesses
+from tests.change_plan.guesses.guessed_clusters import FULL_ARRAY, cluster, guesses, new_cluster
 from tests.support.pages import form_data
 from tests.support.stored import now
 from tests.web.design.pages import browser_of
-from tests.web.design.wizard.test_running_cluster import last_step
+from tests.web.design.running_clusters import last_step
 
 PLACEMENT = {"Ledger": "Slow", "Archive": "Slow", "Desk (3 VMs)": "Fast"}
 

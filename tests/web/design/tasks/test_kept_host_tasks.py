@@ -10,8 +10,8 @@ from tests.support.kept_host_input import ESXI_INPUT, ONE_HOST_INPUT
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts, with_older_guests
 from tests.support.stored import now
 from tests.web.design.pages import STEPS, open_step, visit
-from tests.web.design.tasks.test_task_editing import press, select
-from tests.web.proposal.test_running_cluster import create, edit
+from tests.web.design.tasks.editing import press, select
+from tests.web.proposal.changes import create, edit
 
 pytestmark = pytest.mark.django_db
 

@@ -9,8 +9,7 @@ from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.web.parts.wizard_steps.steps import tasks_step
 from tests.change_plan.migrations import warnings
-from tests.change_plan.new_cluster.test_even_waves import as_stored, to_new_servers
-from tests.change_plan.new_cluster.test_retired_appliances import (
+from tests.change_plan.new_cluster.appliances import (
     PHOTON,
     WITH_VCENTER,
     WORKLOAD,
@@ -20,6 +19,7 @@ from tests.change_plan.new_cluster.test_retired_appliances import (
     retired,
     with_vm,
 )
+from tests.change_plan.new_cluster.moves import as_stored, to_new_servers
 from tests.support.kept_hosts import one_kept_host
 from tests.support.pages import markup
 from tests.support.running import running_cluster

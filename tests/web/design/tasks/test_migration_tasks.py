@@ -2,23 +2,17 @@
 
 from dataclasses import replace
 from datetime import date
-from functools import cache
 
 import pytest
 from django.urls import reverse
 
 from planner.engine.change_plan import change_plan
-from planner.engine.core.paths import replace_at, with_value
+from planner.engine.core.paths import with_value
 from planner.engine.core.text.formatting import hours
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.diagrams.cluster.old_hosts import draw_old_hosts
 from planner.engine.schema import (
     FixedWave,
-    MaintenanceWindow,
-    MigrationChoices,
-    OldHost,
-    OwnWork,
-    VmSource,
 )
 from planner.models import Membership
 from planner.services.plans.saving import save_plan
@@ -26,38 +20,19 @@ from planner.services.plans.today import create_project
 from tests.change_plan.replacements import offline_move, waves_of
 from tests.support.progress import open_progress
 from tests.web.design.pages import browser_of, open_step
-from tests.web.design.tasks.test_task_editing import (
+from tests.web.design.tasks.editing import (
     TASK_CONTROLS,
+    WAVES,
     messages,
+    migration,
     open_form,
     press,
     select,
     stored,
 )
 
-WAVES = {"pilot": ("Wiki",), "wave-2": ("Db1", "Db2", "Mail"), "wave-3": ("Web-1", "Web-2")}
 PILOT, SECOND, THIRD = (f"move_vms.{name}" for name in WAVES)
 UPDATE = "Update the waves"
-SATURDAYS = MaintenanceWindow(days=("saturday",), starts="08:00", hours=10, first_day="2031-03-01")
-
-
-@cache
-def migration(web_count=2, **choices):
-    """Return three fixed waves. The two databases share a disk, and run on the second host."""
-    singles = ", ".join(f"{name}: 1 x 2/8/100" for name in ("Wiki", "Db1", "Db2", "Mail"))
-    vms = f"{singles}, Web: {web_count} x 1/2/40"
-    plan = quick_start({"scenario": "vmware_migration", "vms": vms, "storage": "iSCSI"})
-    plan = with_value(plan, "vms/*/source", VmSource(host="esx1.example.com"))
-    for index in (1, 2):
-        source = VmSource(host="10.0.0.2", together=("disk quorum.vmdk",), traits=("shared_disk",))
-        plan = replace_at(plan, ("vms", index, "source"), source)
-    hosts = (OldHost(name="ESX1.example.com", memory_gib=64), OldHost(name="10.0.0.2"))
-    waves = tuple(FixedWave(name=name, vms=vms) for name, vms in WAVES.items())
-    return replace(
-        plan,
-        migration=MigrationChoices(hosts=hosts, **choices),
-        work=OwnWork(window=SATURDAYS, waves=waves),
-    )
 
 
 @pytest.fixture

@@ -7,18 +7,18 @@ from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.edits.keys import own_key
 from planner.engine.schema import MaintenanceWindow, OwnStep, OwnTask, OwnWork, TaskEdit
 from planner.services.plans.today import create_project
-from tests.change_plan.new_cluster.test_new_cluster import with_new_array
+from tests.change_plan.new_cluster.moves import with_new_array
 from tests.change_plan.own_work import with_work
 from tests.support.stored import now
-from tests.web.build.test_lasting_progress import (
+from tests.web.build.progress import (
     correct_today,
+    regroup_waves,
     reversed_nodes,
     three_upgrades,
     without_first_node,
 )
-from tests.web.build.test_stale_progress import regroup_waves
 from tests.web.design.pages import visit
-from tests.web.design.tasks.test_task_editing import OWN_TASK, messages, open_form, press, select
+from tests.web.design.tasks.editing import OWN_TASK, messages, open_form, press, select
 
 pytestmark = pytest.mark.django_db
 FIRST, SECOND, THIRD = (f"visit_node.node-{number}" for number in (1, 2, 3))

@@ -9,19 +9,25 @@ from planner.engine.change_plan import change_plan
 from planner.engine.designer.changes.planned_changes import add_node
 from planner.engine.schema import OwnTask, OwnWork, TaskEdit
 from planner.engine.schema.work import MAX_ADDITIONS, MAX_TEXT_LENGTH
-from planner.models import Membership, Plan as PlanRow, Review
+from planner.models import Membership, Review
 from planner.services.approval import answer_review, approvals, request_review
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project
-from planner.web.parts.wizard_steps.steps import tasks_step
 from tests.change_plan.own_work import LARGE_NODE, SMALL_NODE, improved, with_work
-from tests.change_plan.test_tasks import more_memory, sound
+from tests.change_plan.running_clusters import more_memory, sound
 from tests.support.edits import edited
 from tests.support.kept_hosts import fully_validated
-from tests.web.design.pages import Page, browser_of, open_step, text_of, visit
+from tests.web.design.pages import browser_of
+from tests.web.design.tasks.editing import (
+    OWN_TASK,
+    TASK_CONTROLS,
+    messages,
+    open_form,
+    press,
+    select,
+    stored,
+)
 
-TASK_CONTROLS = "//*[@*[contains(., '/tasks/')]]"
-OWN_TASK = {"title": "Call the client", "minutes": "15", "downtime": "none"}
 WINDOW = {"days": ["sunday"], "starts": "6:00", "hours": "4", "first_day": "2027-03-01"}
 
 
@@ -33,31 +39,6 @@ def store(team, alice):
 @pytest.fixture
 def row(store):
     return store(improved())
-
-
-def stored(row):
-    return PlanRow.objects.get(pk=row.pk).document
-
-
-def select(web, row, key):
-    return open_step(web, row, tasks_step(row.document).slug, task=key)
-
-
-def open_form(web, row, name, **query):
-    return visit(web, reverse(f"plan-tasks-{name}", args=[row.code]), **query)
-
-
-def press(page, label, **typed):
-    buttons = page.tree.xpath("//button[not(@aria-hidden)]")
-    (button,) = (each for each in buttons if label in text_of(each))
-    form = next(button.iterancestors("form"))
-    assert typed.keys() <= set(form.inputs.keys())
-    data = dict(form.form_values()) | typed | {button.get("name", "save"): button.get("value", "")}
-    return Page(page.client, page.client.post(form.action, data, follow=True))
-
-
-def messages(page, level):
-    return " ".join(page.texts(f"//*[@class='messages']/*[@class='alert alert-{level}']"))
 
 
 def test_move_that_stops_vms_is_reported_and_can_be_undone(web, row):

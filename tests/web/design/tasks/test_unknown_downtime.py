@@ -11,8 +11,13 @@ from planner.engine.core.paths import with_value
 from planner.engine.designer.changes.planned_changes import replace_array, replace_servers
 from planner.models import Guest
 from planner.services.plans.today import create_project
-from tests.change_plan.test_cleared_values import with_moved_array_cable, with_unlike_node
-from tests.change_plan.test_tasks import more_memory, sound, today_with
+from tests.change_plan.running_clusters import (
+    more_memory,
+    sound,
+    today_with,
+    with_moved_array_cable,
+    with_unlike_node,
+)
 from tests.web.design.pages import browser_of, visit
 
 

@@ -16,10 +16,10 @@ from planner.services.plans.today import create_project, plan_change
 from planner.web.design.tasks.task_forms import OwnTaskForm, TaskEditForm
 from planner.web.design.tasks.window_form import WindowForm
 from tests.change_plan.own_work import with_work
-from tests.change_plan.test_tasks import more_memory, sound
+from tests.change_plan.running_clusters import more_memory, sound
 from tests.support.pages import form_data
 from tests.web.design.pages import Page
-from tests.web.design.tasks.test_task_editing import messages, open_form, press, stored
+from tests.web.design.tasks.editing import messages, open_form, press, stored
 
 WINDOW = {"days": "sunday", "starts": "6:00", "hours": "4", "first_day": "2027-03-01"}
 

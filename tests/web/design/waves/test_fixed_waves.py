@@ -3,14 +3,13 @@
 from dataclasses import replace
 
 import pytest
-from django.utils import timezone
 
 from planner.engine.analysis.placement.model import vm_instances
 from planner.engine.change_plan import change_plan
 from planner.engine.change_plan.effects.states import edited
 from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.schema import OwnStep, OwnTask, StepNote, TaskEdit
-from planner.models import Plan as PlanRow, StepRecord
+from planner.models import Plan as PlanRow
 from planner.services.plans.merging import ConflictChoices
 from planner.services.plans.saving import save_plan
 from planner.services.plans.today import create_project, update_option
@@ -22,9 +21,9 @@ from tests.change_plan.replacements import (
     waves_of,
     with_window,
 )
-from tests.web.design.tasks.test_task_editing import open_form, press, select, stored
+from tests.web.design.tasks.editing import open_form, press, select, stored
+from tests.web.design.waves.progress import WAVE, tick, today_of
 
-WAVE = "vendor-2"
 KEY = f"move_vms.{WAVE}"
 
 
@@ -42,27 +41,8 @@ def save(alice):
     return save_change
 
 
-def tick(row, wave=WAVE):
-    """Record a wave's last step as version 1.4.0 did."""
-    now = timezone.now()
-    row.refresh_from_db()
-    return StepRecord.objects.create(
-        plan=row,
-        plan_version=row.version,
-        key=f"accept-wave:move_vms.{wave}",
-        result="done",
-        added_at=now,
-        started_at=now,
-        ended_at=now,
-    )
-
-
 def with_work(plan, **values):
     return replace(plan, work=replace(plan.work, **values))
-
-
-def today_of(row):
-    return PlanRow.objects.of_project(row).get(is_today=True)
 
 
 def test_unsaved_plan_has_the_waves_of_version_1_4_0():

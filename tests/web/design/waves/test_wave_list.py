@@ -17,7 +17,7 @@ from planner.engine.schema import MaintenanceWindow, MigrationChoices, OwnWork
 from planner.engine.vmware.listed_waves import listed_waves
 from planner.engine.vmware.task_calendar import task_calendar
 from planner.services.plans.saving import create_plan
-from tests.services.plans.test_started_migration import tick
+from tests.services.started_work import tick
 from tests.support.stored import now
 from tests.web.design.pages import visit
 

@@ -13,7 +13,7 @@ from planner.services.releases import release_plan
 from tests.support.pages import form_data
 from tests.support.stored import now
 from tests.web.design.pages import Page, browser_of, open_step, step_after, visit
-from tests.web.design.workload.test_import_vms import bring_in, upload
+from tests.web.design.workload.importing import bring_in, upload
 
 NODES, VMS = "servers/nodes", "requirements/vms"
 MORE_VMS = {"vms-0-count": "50"}

@@ -11,7 +11,7 @@ from planner.engine.offers.purchases import purchases
 from planner.services.plans.today import create_project
 from planner.web.design.networking.networking import NetworkingForm
 from planner.web.design.storage.storage import StorageForm
-from tests.designer.test_client_facts import volumes
+from tests.designer.answering import volumes
 from tests.support.running import running_cluster
 from tests.support.stored import now
 from tests.web.design.pages import open_step

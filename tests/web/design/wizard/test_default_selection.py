@@ -5,7 +5,7 @@ from django.urls import reverse
 from planner.engine.recommendation.procedures import NO_PROCEDURE
 from planner.services.plans.stored_plan import snapshot
 from planner.services.plans.today import create_project
-from tests.recommendation.test_procedures import with_two_faults
+from tests.recommendation.running_clusters import with_two_faults
 from tests.web.design.pages import Page, open_step
 
 

@@ -7,7 +7,7 @@ import planner
 from planner.engine.core.editing.assumptions import is_assumed
 from planner.models import Plan as PlanRow
 from tests.support.stored import now
-from tests.web.design.nodes.test_certification import PLAN, with_cards
+from tests.web.design.nodes.hardware import PLAN, with_cards
 from tests.web.design.pages import STEPS, Page, a_file, open_step, visit
 
 

@@ -25,9 +25,13 @@ from planner.web.parts.wizard_steps import summaries
 from tests.support.cluster_reports import report_bytes
 from tests.support.faults import WITNESS, cluster_with
 from tests.support.running import running_cluster
-from tests.web.design.pages import STEPS, Page, a_file, browser_of, open_step
-
-SMALL_SERVER = "Fabrikam R2, Intel, 2 x 16 cores, 128 GB"
+from tests.web.design.pages import STEPS, a_file, browser_of, open_step
+from tests.web.design.running_clusters import (
+    last_step,
+    post_changes,
+    with_blocker,
+    with_downtime,
+)
 
 
 @pytest.fixture
@@ -43,15 +47,6 @@ def today(store):
 @pytest.fixture(scope="module")
 def improved():
     return recommend(running_cluster()).plan
-
-
-def last_step(web, row, **query):
-    return open_step(web, row, "build-plan", **query)
-
-
-def post_changes(web, row, **data):
-    url = reverse("plan-changes", args=[row.code])
-    return Page(web, web.post(url, {"version": row.version, **data}, follow=True))
 
 
 def heading(page):
@@ -248,16 +243,8 @@ def test_selected_task_is_drawn(web, store, improved):
     assert "Live migrated here" not in drawing_key(switch)
 
 
-def with_downtime():
-    return recommend(running_cluster(servers=[SMALL_SERVER] * 2)).plan
-
-
 def with_manual_task():
     return with_value(start_change(running_cluster()), "cluster/name", "HARBOR")
-
-
-def with_blocker():
-    return with_value(start_change(running_cluster()), "nodes/*/processor/dep", False)
 
 
 def with_new_cluster():

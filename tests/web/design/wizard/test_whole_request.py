@@ -13,24 +13,17 @@ from planner.engine.rules import check
 from planner.services.offers.options import add_option
 from planner.services.plans.saving import create_plan
 from planner.web.design.workload.workload import Row
-from tests.documents.proposal.test_stated_assumptions import (
-    on_client_switches,
-    with_feeds,
-)
+from tests.documents.proposal.jobs import on_client_switches, with_feeds
 from tests.support.orders import Order
 from tests.support.previews import confirm
 from tests.support.projects import a_running_project, reloaded, save
 from tests.support.purchases import answered
 from tests.support.requests import prepared, request_for, with_origins
 from tests.web.design.pages import open_step
+from tests.web.design.workload.importing import backup_of
 
 pytestmark = pytest.mark.django_db
 SERVERS = "Name,Cores,Memory (GiB),Disks in use (GiB)\nfs1,8,32,900\napp1,4,16,200"
-
-
-def backup_of(plan):
-    operations = plan.operations
-    return operations.backup_days, operations.backup_months, operations.backup_change_percent
 
 
 def origin_field(name):

@@ -17,8 +17,8 @@ from tests.change_plan.replacements import (
     waves_of,
     with_window,
 )
-from tests.web.design.tasks.test_task_editing import stored
-from tests.web.design.waves.test_fixed_waves import tick
+from tests.web.design.tasks.editing import stored
+from tests.web.design.waves.progress import tick
 
 FEWER_DESKTOPS = {("vms", "Desk", "count"): 1}
 DROPPED = ("Desk-2", "Desk-3", "Desk-4")

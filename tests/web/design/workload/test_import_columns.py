@@ -6,10 +6,10 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from planner.models import Membership, Team, VmImport, VmImportJob, VmListColumns
 from planner.services.plans.saving import create_plan
 from planner.services.workload.moves import stored_move
-from tests.importers.vms.test_sheet_roles import UPLOADS
+from tests.importers.vms.uploads import UPLOADS
 from tests.support.builders import a_plan
 from tests.support.pages import form_data
-from tests.web.design.workload.test_import_vms import bring_in, stored, upload
+from tests.web.design.workload.importing import bring_in, stored, upload
 
 pytestmark = pytest.mark.django_db
 

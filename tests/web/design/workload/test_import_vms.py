@@ -10,13 +10,12 @@ from django.utils import timezone
 from planner import models
 from planner.engine.core.limits import MAX_VMS
 from planner.engine.importers.vms.inventory import Inventory, SourceDisk, SourceNic, SourceVm
-from planner.services.background.worker import run_batch
 from planner.services.plans.saving import create_plan, save_plan
-from planner.services.plans.stored_plan import snapshot
 from planner.services.workload.vm_uploads import delete_old_imports, hold_inventory
 from tests.support.builders import a_plan, a_vm
 from tests.support.commands import ROOT
 from tests.support.pages import form_data, markup
+from tests.web.design.workload.importing import bring_in, stored, upload
 
 pytestmark = pytest.mark.django_db
 
@@ -32,26 +31,6 @@ def row(team, alice):
 @pytest.fixture
 def web(alice, sign_in):
     return sign_in(alice)
-
-
-def upload(web, row, **sent):
-    """Submit the VM import form, run the background worker and return the resulting page.
-
-    ``sent`` is the form data, with either a file or pasted rows.
-    """
-    page = web.post(f"/plans/{row.code}/requirements/import-vms/", sent, follow=True)
-    run_batch()
-    return web.get(page.request["PATH_INFO"], follow=True) if page.redirect_chain else page
-
-
-def bring_in(web, page, **choices):
-    """Submit the import review form, overriding its values with ``choices``."""
-    data = {**form_data(page, "apply"), **choices}
-    return web.post(page.request["PATH_INFO"], data, follow=True)
-
-
-def stored():
-    return snapshot(models.Plan.objects.get())
 
 
 def held(row, user, *machines):

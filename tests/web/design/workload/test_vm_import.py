@@ -6,7 +6,7 @@ from planner.engine.rules import check
 from planner.models import Move
 from tests.support.stored import now
 from tests.web.design.pages import EXPORT, Page, a_file, browser_of, open_step
-from tests.web.design.workload.test_import_vms import bring_in
+from tests.web.design.workload.importing import bring_in
 
 CLUSTERS = b"Name,Count,vCPUs,RAM GB,Disk GB,Cluster\nerp,60,4,32,400,East\nlab,1,2,8,80,West"
 

@@ -44,7 +44,7 @@ from tests.support.pages import form_data
 from tests.support.projects import release
 from tests.support.purchases import answered, client_hardware, in_price_units
 from tests.support.vm_imports import add_export
-from tests.web.proposal.test_running_cluster import draft_of
+from tests.web.proposal.changes import draft_of
 
 pytestmark = pytest.mark.slow
 

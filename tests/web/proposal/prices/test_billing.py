@@ -13,8 +13,8 @@ from planner.services.offers.offer_defaults import new_offer
 from planner.services.offers.storing import OfferConflictError, current_offer, save_offer
 from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data
-from tests.web.proposal.prices.test_markup import custom_line
-from tests.web.proposal.test_proposal import offer_of, priced
+from tests.web.proposal.prices.costs import custom_line
+from tests.web.proposal.pricing import offer_of, priced
 
 pytestmark = pytest.mark.django_db
 

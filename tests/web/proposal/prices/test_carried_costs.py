@@ -14,15 +14,17 @@ from planner.engine.offers.schema import Price
 from planner.engine.schema import OtherServer
 from planner.models.costs import CostSheet
 from planner.services.offers.storing import current_offer, save_offer
-from tests.services.test_dates_with_progress import on
+from tests.services.started_work import on
 from tests.support.details import ANSWERS, MODELS, enter, option_b, single
 from tests.support.generated import count_cases
 from tests.support.pages import form_data, texts
 from tests.support.projects import save
-from tests.web.proposal.prices.test_following_prices import list_cost
-from tests.web.proposal.prices.test_markup import editor, names  # noqa: F401
-from tests.web.proposal.prices.test_quote import import_quote
-from tests.web.proposal.test_proposal import offer_of, price_names
+from tests.web.proposal.prices.costs import (
+    import_quote,
+    list_cost,
+    names,
+)
+from tests.web.proposal.pricing import offer_of, price_names
 
 pytestmark = pytest.mark.django_db
 
@@ -151,7 +153,7 @@ def price_as_version_1_7(row, by, cents):
     [(918_400, "8,200", 943_000, False), (918_500, "9,700", 918_500, True)],
 )
 def test_listed_cost_is_kept_only_if_it_gives_the_price(
-    editor,  # noqa: F811
+    editor,
     row,
     alice,
     proposal_url,
@@ -177,7 +179,7 @@ def test_listed_cost_is_kept_only_if_it_gives_the_price(
     assert offer_of(row).prices[0].unit_price_cents == price_after
 
 
-def test_unreadable_offer_does_not_stop_the_price_list(editor, row, alice):  # noqa: F811
+def test_unreadable_offer_does_not_stop_the_price_list(editor, row, alice):
     list_cost(row, alice, 820_000)
     row.project.offers.update(document="{")
     url = reverse("team-prices", args=[row.team.pk])
@@ -186,7 +188,7 @@ def test_unreadable_offer_does_not_stop_the_price_list(editor, row, alice):  # n
 
 
 @pytest.mark.parametrize("cents", [820_000, 0])
-def test_price_at_cost_or_of_zero_gets_no_warning(editor, row, alice, proposal_url, cents):  # noqa: F811
+def test_price_at_cost_or_of_zero_gets_no_warning(editor, row, alice, proposal_url, cents):
     list_cost(row, alice, 820_000)
     price_as_version_1_7(row, alice, cents)
 

@@ -24,7 +24,7 @@ from tests.support.pages import form_data, markup
 from tests.support.projects import accept, release
 from tests.support.vm_imports import add_export
 from tests.support.workbooks import workbook
-from tests.web.proposal.test_proposal import price_names, rows_of
+from tests.web.proposal.pricing import price_names, rows_of
 
 pytestmark = pytest.mark.django_db
 ROWS = [vm_row(f"web{number:02}") for number in range(14)]

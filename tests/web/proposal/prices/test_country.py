@@ -15,14 +15,14 @@ from planner.services.offers.offer_defaults import new_offer
 from planner.services.teams.company import company_of
 from planner.services.teams.teams import document_branding
 from tests.change_plan.own_work import with_work
-from tests.change_plan.schedule.test_windows import SUNDAYS
-from tests.change_plan.test_tasks import more_memory, sound
-from tests.documents.proposal.test_running_cluster import prepared
-from tests.services.test_dates_with_progress import on
+from tests.change_plan.running_clusters import more_memory, sound
+from tests.change_plan.schedule.dated_work import SUNDAYS
+from tests.documents.proposal.owned_clusters import prepared
+from tests.services.started_work import on
 from tests.support.pages import form_data
 from tests.support.projects import reloaded
-from tests.web.proposal.test_agreed_dates import Project
-from tests.web.proposal.test_proposal import offer_of
+from tests.web.proposal.dates import Project
+from tests.web.proposal.pricing import offer_of
 
 pytestmark = pytest.mark.django_db
 

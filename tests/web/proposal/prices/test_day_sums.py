@@ -10,8 +10,8 @@ from planner.web.proposal.day_sums import TIMES, DaySum, Visit
 from tests.support.builders import example
 from tests.support.pages import form_data
 from tests.support.projects import a_running_project, save
-from tests.web.proposal.test_proposal import rows_of
-from tests.web.proposal.test_running_cluster import MORE_MEMORY, create, days_of, draft_of, edit
+from tests.web.proposal.changes import MORE_MEMORY, create, days_of, draft_of, edit
+from tests.web.proposal.pricing import rows_of
 
 SUNDAYS = OwnWork(window=MaintenanceWindow(days=("sunday",), starts="06:00", hours=4))
 

@@ -1,43 +1,32 @@
 """A price that follows its cost is always the stored cost plus the stored markup."""
 
 import random
-from dataclasses import replace
 
 import pytest
 from django.db import DatabaseError
 
-from planner.engine.core.price_list import ListedPrice
 from planner.engine.offers.margin import cost_key, cost_of, marked_up
 from planner.models import OfferRevision
 from planner.models.costs import CostSheet
 from planner.services.offers.storing import current_offer
-from planner.services.teams import prices
 from tests.support.generated import count_cases
 from tests.support.pages import form_data
-from tests.web.proposal.prices.test_markup import (
+from tests.web.proposal.prices.costs import (
     custom_line,
-    editor,  # noqa: F401
+    import_quote,
+    list_cost,
     mark_up_server,
     names,
     server_cents,
 )
-from tests.web.proposal.prices.test_quote import import_quote
-from tests.web.proposal.test_proposal import offer_of
+from tests.web.proposal.pricing import offer_of
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-def web(editor):  # noqa: F811
+def web(editor):
     return editor
-
-
-def list_cost(row, by, cents):
-    server = offer_of(row).prices[0].piece
-    listed = ListedPrice(kind="server", name=server.model, cents=None, cost_cents=cents)
-    listed = replace(listed, currency="EUR")
-    seen = prices.list_digest(prices.price_list(row.team))
-    prices.save_price_list(team=row.team, prices=[listed], seen=seen, by=by)
 
 
 def save(web, url, sent):

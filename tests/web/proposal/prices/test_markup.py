@@ -28,38 +28,12 @@ from tests.documents.proposal.reading import Html
 from tests.second_week.person import Person
 from tests.support.pages import form_data
 from tests.support.projects import release
-from tests.web.proposal.test_proposal import offer_of, price_names, priced
+from tests.web.proposal.prices.costs import custom_line, mark_up_server, names, server_cents
+from tests.web.proposal.pricing import offer_of, priced
 
 pytestmark = pytest.mark.django_db
 SECRETS = ("11,487.31", "11487.31", "1148731", "13.579", "Your cost", "Your margin")
 PAGES = ("", "-send", "-edit-dates", "-edit-text", "-costs")
-
-
-@pytest.fixture
-def editor(sign_in, alice, proposal_url):
-    """A signed-in client whose proposal for EUR 296,680 has empty costs."""
-    client = sign_in(alice)
-    page = priced(client, proposal_url)
-    assert "Your cost" not in page.text
-    client.post(proposal_url, form_data(page) | {"use-costs": ""})
-    return client
-
-
-def names(sent):
-    """Return the inputs for the cost and the price of each design line, the server's first."""
-    costs = [name for name in sent if name.startswith("cost-")]
-    return list(zip(costs, price_names(sent), strict=False))
-
-
-def mark_up_server(client, url, cost="11,480", markup="15", **others):
-    sent = form_data(client.get(url))
-    cost_name, price_name = names(sent)[0]
-    typed = {cost_name: cost, price_name: "", "markup-hardware": markup}
-    return client.post(url, sent | typed | others, follow=True)
-
-
-def server_cents(row):
-    return offer_of(row).prices[0].unit_price_cents
 
 
 def test_empty_price_follows_its_cost_and_a_typed_one_stays(editor, row, proposal_url):
@@ -169,11 +143,6 @@ def test_listed_cost_applies_only_in_its_currency(editor, row, currency, costs):
     listed = ListedPrice(kind="server", name=model, cost_cents=1_000_000, currency=currency)
 
     assert list(listed_costs(offer, [listed]).values()) == costs
-
-
-def custom_line(index, name, cost):
-    cells = {"name": name, "cost": cost, "quantity_A": "1", "group": "hardware"}
-    return {f"prices-{index}-{column}": text for column, text in cells.items()}
 
 
 def test_custom_lines_need_their_own_names_and_follow_after_the_error(editor, row, proposal_url):

@@ -21,14 +21,7 @@ from planner.services.plans.saving import save_plan
 from planner.web.proposal.price_table import short_day
 from tests.documents.proposal.reading import plain, sheet, word_text
 from tests.support.pages import form_data
-from tests.web.proposal.test_proposal import (
-    blockers,
-    offer_of,
-    price_names,
-    priced,
-    rows_of,
-    totals,
-)
+from tests.web.proposal.pricing import blockers, offer_of, price_names, priced, rows_of, totals
 
 pytestmark = pytest.mark.django_db
 

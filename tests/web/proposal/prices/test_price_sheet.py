@@ -16,8 +16,8 @@ from planner.services.plans.saving import create_plan
 from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
-from tests.web.proposal.test_proposal import blockers
-from tests.web.proposal.test_running_cluster import draft_of
+from tests.web.proposal.changes import draft_of
+from tests.web.proposal.pricing import blockers
 
 pytestmark = pytest.mark.django_db
 

@@ -7,8 +7,10 @@ import pytest
 from tests.support.edits import on_every_node
 from tests.support.pages import form_data
 from tests.support.projects import save
-from tests.web.proposal.prices.test_markup import editor, names  # noqa: F401
-from tests.web.proposal.test_proposal import offer_of
+from tests.web.proposal.prices.costs import (
+    names,
+)
+from tests.web.proposal.pricing import offer_of
 
 pytestmark = pytest.mark.django_db
 
@@ -18,7 +20,7 @@ def change_servers(row, by, **values):
 
 
 @pytest.fixture
-def sent(editor, row, alice, proposal_url):  # noqa: F811
+def sent(editor, row, alice, proposal_url):
     """The form of a proposal whose servers have no model yet."""
     change_servers(row, alice, model=None)
     return form_data(editor.get(proposal_url))
@@ -31,7 +33,7 @@ def server_prices(row, model):
 
 @pytest.mark.parametrize(("field", "cents"), [(1, 900_000), (0, 990_000)], ids=["price", "cost"])
 def test_amount_follows_a_server_whose_model_was_filled_in(
-    editor,  # noqa: F811
+    editor,
     row,
     alice,
     proposal_url,
@@ -46,7 +48,7 @@ def test_amount_follows_a_server_whose_model_was_filled_in(
     assert server_prices(row, "R999") == [cents]
 
 
-def test_price_of_another_product_comes_back_with_the_form(editor, row, alice, proposal_url, sent):  # noqa: F811
+def test_price_of_another_product_comes_back_with_the_form(editor, row, alice, proposal_url, sent):
     change_servers(row, alice, memory_gib=2048)
 
     page = editor.post(proposal_url, sent | {names(sent)[0][1]: "9,123", "reference": "Q-7"})
@@ -57,7 +59,7 @@ def test_price_of_another_product_comes_back_with_the_form(editor, row, alice, p
     assert offer_of(row).reference == "Q-7"
 
 
-def test_untouched_price_of_another_product_does_not_stop_a_save(editor, row, alice, proposal_url):  # noqa: F811
+def test_untouched_price_of_another_product_does_not_stop_a_save(editor, row, alice, proposal_url):
     sent = form_data(editor.get(proposal_url))
     change_servers(row, alice, memory_gib=2048)
 

@@ -16,30 +16,10 @@ from planner.services.offers.storing import current_offer, save_offer
 from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data, texts
 from tests.support.projects import accept, release
-from tests.web.proposal.test_proposal import offer_of, priced
+from tests.web.proposal.prices.costs import QUOTE, import_quote, review
+from tests.web.proposal.pricing import offer_of, priced
 
 pytestmark = pytest.mark.django_db
-
-QUOTE = """Description|Qty|Unit|Ext
-Secret server|6|5,000.00|30,000.00
-Secret rails|6||
-Secret DIMM|24|250.00|6,000.00
-Rack|1|900.00|900.00
-Subtotal|||36,900.00
-VAT 20%|||7,380.00"""
-
-
-def review(web, url, text, choices=()):
-    return web.post(f"{url}quote/", {"text": text, **dict(choices)})
-
-
-def import_quote(web, url, text, choices):
-    page = review(web, url, text, choices)
-    assert not page.context["form"].errors
-    saved = web.post(
-        f"{url}quote/", form_data(page, "review") | {"save": page.context["form"].digest}
-    )
-    assert saved.status_code == 302
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ from tests.support.details import single
 from tests.support.orders import Order
 from tests.support.pages import form_data
 from tests.support.quotes import Review, cells, workbook
-from tests.web.proposal.test_proposal import offer_of
+from tests.web.proposal.pricing import offer_of
 
 pytestmark = pytest.mark.django_db
 

@@ -11,10 +11,10 @@ from planner.engine.documents.proposal.english.prices import price_sheet
 from planner.engine.schema import MigrationChoices
 from planner.services.plans.saving import create_plan, save_plan
 from tests.documents.proposal.reading import plain
-from tests.documents.proposal.test_promises import text_of
+from tests.documents.proposal.texts import text_of
 from tests.support.builders import example
 from tests.support.pages import form_data
-from tests.web.proposal.test_running_cluster import create, draft_of, edit
+from tests.web.proposal.changes import create, draft_of, edit
 
 pytestmark = pytest.mark.django_db
 

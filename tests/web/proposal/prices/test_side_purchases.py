@@ -13,7 +13,7 @@ from planner.services.offers.storing import create_offer, current_offer, read_of
 from planner.services.plans.saving import save_plan
 from tests.support.offers import offer_for
 from tests.support.pages import form_data
-from tests.web.proposal.test_running_cluster import draft_of
+from tests.web.proposal.changes import draft_of
 
 pytestmark = pytest.mark.django_db
 

@@ -11,12 +11,12 @@ from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from planner.services.teams.company import company_of
 from tests.agreement.phrases import html
-from tests.change_plan.schedule.test_dates import SATURDAYS, migration
-from tests.documents.chapters.work.test_installers import designed
+from tests.change_plan.schedule.dated_work import SATURDAYS, migration
+from tests.documents.chapters.work.sold_work import designed
 from tests.support.orders import Order
 from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
-from tests.web.proposal.test_proposal import offer_of
+from tests.web.proposal.pricing import offer_of
 
 pytestmark = pytest.mark.django_db
 

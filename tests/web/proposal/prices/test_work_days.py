@@ -26,8 +26,8 @@ from tests.support.builders import a_plan, example
 from tests.support.offers import TODAY, offer_for
 from tests.support.pages import form_data
 from tests.support.projects import save
-from tests.web.proposal.test_proposal import rows_of
-from tests.web.proposal.test_running_cluster import create, days_of, draft_of, edit
+from tests.web.proposal.changes import create, days_of, draft_of, edit
+from tests.web.proposal.pricing import rows_of
 
 pytestmark = pytest.mark.django_db
 
