@@ -32,7 +32,8 @@ def test_every_result_counts_unless_its_step_is_gone():
 
     done = {task.key for group in groups for task in group.tasks if task.is_done}
     assert {"join-domain", "create-cluster", "live-migrate-source-vms:move_vms.pilot"} <= done
-    assert "live-migrate-source-vms:move_vms.live-1" not in done
+    to_do = {task.key for group in groups for task in group.tasks} - done
+    assert "live-migrate-source-vms:move_vms.live-1" in to_do
     # These concerned the running switches, or a method that no wave uses.
     assert {attempt.key for attempt in earlier_attempts(groups, attempts)} == {
         "protect-running-cluster",

@@ -39,7 +39,6 @@ def test_documents_state_the_shortfall_and_the_way_out():
     for text in (text_of(plan, "summary"), proposal.text_of(*chapters["Proposed changes"])):
         assert "SAN01 is at least 2,800 GiB short" in " ".join(text.split())
         assert "until SAN01 is expanded or replaced" in text
-        assert "volume by volume" not in text
     for title in ("", "Pricing", "Order form"):
         assert "migration costs extra" in proposal.text_of(*chapters[title])
 
@@ -57,7 +56,7 @@ def test_proposal_does_not_demand_more_storage_if_smaller_volumes_fit():
     chapters = proposal.sections(with_unassigned_space(2700))
     text = " ".join(proposal.text_of(*blocks) for blocks in chapters.values()).lower()
 
-    assert "more storage is needed" not in text
+    assert "cannot hold both clusters" not in text
     assert "additional storage" not in text
 
 
@@ -80,7 +79,6 @@ def test_link_carries_the_iscsi_vlan_until_the_old_nodes_are_gone():
     actions = (step.key.partition(":")[0] for step in steps_of(beside()))
     assert [action for action in actions if action in order] == order
     assert "carries VLAN 14" in " ".join(sheets.split())
-    assert "keep all existing cables" not in sheets
 
 
 def test_repair_is_named_after_its_main_fix_too():

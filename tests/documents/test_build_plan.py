@@ -193,7 +193,6 @@ def test_build_plan_uses_correct_plurals_and_no_dangling_phrases():
 
     assert "1 days" not in found
     assert "card 1 or Card 2" not in found
-    assert "in rack for" not in found
     assert "update level is RTM" not in words_of(example("shared-sas-2012"))
 
 

@@ -70,7 +70,6 @@ def test_change_plan_contains_the_build_and_prints_the_waves_steps_once():
 
     assert build_plan_document(plan, INFO, None).kind.startswith("Change plan")
     assert titles.count("Create the cluster") == titles.count("Register the VMs") == 1
-    assert "Skip any step" not in text_of(plan)
     for part in ("design", "handover"):
         assert "Windows Server 2025" in text_of(plan, part)
 

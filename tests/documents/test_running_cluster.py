@@ -68,10 +68,11 @@ def test_documentation_marks_assumed_sizes_and_untested_commands():
 
 def test_recommended_changes_come_without_cabling_instructions():
     text = text_of(TODAY, "design")
+    actions = [action for change in recommend(TODAY).changes for action in change.actions]
 
     assert "Add a second switch" in text
-    assert "to LAN-B" not in text
-    assert "out of use" not in text
+    assert any("cables" in action for action in actions)
+    assert [action for action in actions if action in text] == []
 
 
 def test_assessment_states_the_problem_and_the_outage_that_remains():

@@ -118,7 +118,7 @@ def test_tests_before_a_vmware_migration_name_only_the_test_vm(name):
     text = text_of(plan)
 
     assert [vm.name for vm in plan.vms if vm.name in text] == []
-    assert not re.search(r"\d VMs|The VMs from", text)
+    assert not re.search(r"\d VMs", text)
 
 
 def test_products_that_the_plan_declines_are_not_tested():

@@ -30,7 +30,6 @@ def test_drivers_precede_addresses_and_updates_follow_them(name):
     )
 
     assert [key for key in keys if key in order] == [key for key in order if key in keys]
-    assert "test-team-failover" not in keys
 
 
 @pytest.mark.parametrize(

@@ -80,9 +80,12 @@ def test_contact_is_no_signatory_and_vat_of_zero_is_not_added():
     provider = Provider(name="Pennine", contacts=(Contact(name="Sam Holt"),))
 
     found = whole(sections(PLAN, provider=provider, vat_percent=0))
+    taxed = whole(sections(PLAN, vat_percent=20))
 
     assert "signatory: Sam Holt" not in found
-    assert "VAT at" not in found
+    for tax_row in ("VAT (", "including VAT"):
+        assert tax_row in taxed
+        assert tax_row not in found
 
 
 def test_standard_licenses_state_the_vms_that_they_allow_for():

@@ -91,7 +91,7 @@ def test_proposal_names_only_parts_that_the_plan_has(name):
         "A drive fails": storage.type == "storage_spaces_direct",
         "replica": any(each.replicates_to for each in storage.arrays),
         r"\bsites?\b": plan.sites,
-        "We propose|Before handover": not plan.is_existing,
+        "We propose|Before go-live": not plan.is_existing,
     }
 
     assert "Microsoft Hyper-V" in text

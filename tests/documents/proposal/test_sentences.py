@@ -170,7 +170,7 @@ def test_proposal_omits_assumed_vm_names_and_guest_os(assumed):
     found = text(assumed)
 
     assert "to host 22 virtual machines" in found
-    assert "VM-A1" not in found
+    assert [vm.name for vm in assumed.vms if vm.name in found] == []
     assert "Operating system" not in found
     assert "SQL01" in text(example("iscsi-6node-2022"))
 

@@ -93,6 +93,9 @@ def test_plan_list_shows_both_project_stage_and_verdict(web, stored, alice):
 
 def test_guest_sees_neither_project_stage_nor_price(web, sign_in, stored, mallory, alice):
     row = stored()
+    create_offer(row=row, offer=Offer(options=(Option(key="A", plan=str(row.code)),)), by=alice)
+    assert web.get(reverse("plans")).context["shows_prices"]
+    assert "Proposal" in web.get(url("plan", row)).context["marks"]
     Guest.objects.create(plan=row, user=mallory, role="editor")
     Membership.objects.filter(user=mallory).delete()
 
@@ -100,8 +103,8 @@ def test_guest_sees_neither_project_stage_nor_price(web, sign_in, stored, mallor
 
     ((group, _, (line,)),) = page.context["groups"]
     assert (group, line.status, line.price) == ("Other projects", None, "")
-    assert "excluding VAT" not in page.text
-    assert 'class="track"' not in sign_in(mallory).get(url("plan", row)).text
+    assert not page.context["shows_prices"]
+    assert "Proposal" not in sign_in(mallory).get(url("plan", row)).context["marks"]
 
 
 @pytest.mark.parametrize(

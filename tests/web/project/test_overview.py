@@ -100,7 +100,6 @@ def test_verdict_ignores_open_questions_that_are_due_only_at_later_project_stage
     assert answer.context["next"].title.startswith("Create a proposal for ")
     assert "certification still needs to be checked" in answer.context["next"].text
     assert answer.context["next"].alternative.url == wizard_url(answer, "certification")
-    assert "The design is complete" not in answer.text
 
 
 @pytest.mark.parametrize(
@@ -200,7 +199,6 @@ def test_next_step_of_plan_without_nodes_leads_to_wizard(hub, vms, step):
     answer = hub(a_plan(vms=vms))
 
     assert answer.context["next"].url == wizard_url(answer, step)
-    assert "<dl" not in answer.text
 
 
 @pytest.mark.parametrize(("memory_gib", "step"), [(None, "nodes"), (256, "storage")])

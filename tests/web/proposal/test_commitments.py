@@ -63,8 +63,11 @@ def test_migration_in_the_scope_of_a_new_cluster_links_to_the_job(sign_in, alice
     assert f'<a href="{url}">Change the job</a>' in page.text
 
 
-def test_proposal_does_not_call_the_planned_method_undecided(alice, moving):
-    assert "still to be agreed" not in text_of(*edited(moving, alice).document().sections)
+def test_proposal_does_not_call_the_planned_method_undecided(alice, row, moving):
+    unplanned = edited(row, alice, phases=(Phase(name="VM migration"),))
+
+    assert "agree on the method" in text_of(*unplanned.document().sections)
+    assert "agree on the method" not in text_of(*edited(moving, alice).document().sections)
 
 
 @pytest.mark.parametrize("hosts", [2, 0])

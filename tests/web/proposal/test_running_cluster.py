@@ -1,5 +1,6 @@
 """Tests for pricing and publishing the assessment of a running cluster, and changes to it."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -178,8 +179,7 @@ def test_purchases_without_a_price_line_are_pointed_out_before_sending(web, team
         web.get(reverse("plan-proposal-send", args=[today.code])),
     ):
         assert "is not priced. Enter the memory of HD-HV2 in Today" in page.text
-        assert "excludes 7 cables" in page.text
-        assert "Option A needs" not in page.text
+        assert re.findall(r"option (\w) excludes [^.]*?(\d+) cable", page.text) == [("B", "7")]
 
 
 def test_outdated_option_is_not_published(web, team, alice):

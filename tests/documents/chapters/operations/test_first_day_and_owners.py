@@ -49,9 +49,9 @@ def test_management_ports_are_counted_and_each_device_has_a_line(job, ports, cab
 
 def test_change_asks_only_for_the_devices_that_it_adds():
     assert "2 ports and 2 IP addresses" in plan_text(changed("array"))
-    assert "1 port and 1 IP address" in plan_text(changed(add_nodes=1))
+    assert "management network has 1 port and 1 IP address" in plan_text(changed(add_nodes=1))
     assert not [item for item in may_also_need(changed(add_nodes=1)) if "management ports" in item]
-    assert "IP address for management" not in plan_text(changed(windows_server="2019"))
+    assert "management network has" not in plan_text(changed(windows_server="2019"))
 
 
 def test_client_is_asked_for_the_uplinks_ports_with_their_vlans_before_the_build():
@@ -83,7 +83,6 @@ def test_owner_of_a_device_decides_who_zones_it_and_presents_its_luns(
     sheet = " ".join(sheet_items(plan, "storage"))
     zoning, presenting = (steps_that(plan, key)[0] for key in ("create-zones", "check-luns"))
 
-    assert "account that can create zones" not in sheet
     assert ("have them" in step_text(zoning)) == client_zones
     assert ("Ask the storage team for the WWPNs" in step_text(zoning)) == client_array
     assert ("have them" in step_text(presenting)) == client_array

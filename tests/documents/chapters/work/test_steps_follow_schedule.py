@@ -13,6 +13,7 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.paths import with_value
 from planner.engine.documents.acceptance.rounds import acceptance_rounds
 from planner.engine.documents.build_plan import DocumentInfo, build_plan
+from planner.engine.documents.build_steps.migration.waves.transfer import BUSY_LINKS
 from planner.engine.documents.change_chapters.folding.procedures import fold_tasks
 from planner.engine.documents.content.blocks import Table
 from planner.engine.documents.html import document_html
@@ -29,6 +30,7 @@ from tests.change_plan.new_cluster.moves import (
 )
 from tests.documents.build_steps.kept_sites import text_of
 from tests.documents.build_steps.plans import listed
+from tests.documents.chapters.work.reading import steps_of
 from tests.documents.proposal.jobs import esxi, standalone, work_of
 from tests.support.kept_hosts import one_kept_host, three_esxi_hosts, with_ordered_memory
 
@@ -109,8 +111,10 @@ def test_failover_tests_have_time_for_both_nodes_and_the_buyer_reads_their_risk(
 @pytest.mark.parametrize("site", [standalone, replaced])
 def test_live_waves_keep_their_hours_and_the_buyer_reads_that_vms_may_be_slower(site):
     work = work_of(site())
+    live_steps = [text for text in map(text_of, steps_of(site())) if BUSY_LINKS in text]
 
-    assert "large VMs outside business hours" not in document_html(printed(site))
+    assert live_steps
+    assert [text for text in live_steps if "business hours" in text] == []
     assert "slower" in work.overview.caveats
 
 

@@ -112,13 +112,18 @@ def test_edited_cell_with_invalid_value_is_not_marked_as_assumed(web, row):
     assert "Assumed" in tag_of(page, "volumes-1-size_gib")
 
 
-def test_viewer_sees_assumed_markers_without_confirm_buttons(sign_in, row, team, bob):
+def test_viewer_sees_assumed_markers_without_confirm_buttons(web, sign_in, row, team, bob):
     Membership.objects.filter(user=bob).update(role=Membership.Role.VIEWER)
+    questions_url = reverse("plan-questions", args=[row.code])
+    assert 'name="confirm"' in web.get(questions_url).text
+    viewer = sign_in(bob)
 
-    page = sign_in(bob).get(reverse("plan-item", args=[row.code, "servers", "nodes", 1]))
+    page = viewer.get(reverse("plan-item", args=[row.code, "servers", "nodes", 1]))
+    questions = viewer.get(questions_url)
 
     assert '<span class="visually-hidden">Assumed: ' in page.content.decode()
-    assert 'name="confirm"' not in page.content.decode()
+    assert 'id="assumptions"' in questions.text
+    assert 'name="confirm"' not in questions.text
 
 
 def test_assumption_reason_is_html_escaped(web, team, alice):
