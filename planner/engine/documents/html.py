@@ -51,11 +51,13 @@ def document_context(
     opening: Opening = "normal",
     printed: bool = False,
     style: str = "",
+    front_only: bool = False,
 ) -> dict[str, object]:
     """Return the template context for ``documents/document.html``.
 
     If ``flowing`` is true, sections do not start on a new page. ``printed`` is true when rendering
-    for WeasyPrint. ``style`` is the URL of the style sheet for browsers.
+    for WeasyPrint. ``style`` is the URL of the style sheet for browsers. ``front_only`` leaves out
+    everything but the cover and the table of contents.
     """
     return {
         "document": document,
@@ -64,6 +66,7 @@ def document_context(
         "facts_have_short_words": all_words_are_short(document.facts),
         "printed": printed,
         "style": style,
+        "front_only": front_only,
         "title": " ".join(document.title.split()),
         "description": document.footer.partition("\n")[0],
     }
@@ -76,10 +79,16 @@ def document_html(
     opening: Opening = "normal",
     printed: bool = False,
     style: str = "",
+    front_only: bool = False,
 ) -> str:
     """Render a document as a single HTML page. See ``document_context`` for the options."""
     values = document_context(
-        document, flowing=flowing, opening=opening, printed=printed, style=style
+        document,
+        flowing=flowing,
+        opening=opening,
+        printed=printed,
+        style=style,
+        front_only=front_only,
     )
     template = document_engine().get_template("documents/document.html")
     return str(template.render(Context(values, use_l10n=False, use_tz=False)))

@@ -1,8 +1,10 @@
 import io
+import logging
 import re
 import socket
 import subprocess
 import sys
+from collections import Counter
 from dataclasses import replace
 from functools import cache
 
@@ -21,6 +23,7 @@ from planner.engine.documents.content.blocks import (
     Table,
     TableCell,
 )
+from planner.engine.documents.content.document import ContentsEntry, Cover
 from planner.engine.documents.optional_chapters import PARTS
 from planner.engine.documents.pdf.typesetter import ForbiddenFetchError
 from tests.documents.conftest import RARELY_PRINTED, example
@@ -126,6 +129,26 @@ def test_table_of_contents_shows_correct_page_numbers(drawn):
     for number, part in enumerate(list(PARTS.values())[1:], start=1):
         first = next(i for i, page in enumerate(pages, 1) if f"Part {number}: " in page)
         assert f"{part.contents} {first} " in pages[0]
+
+
+def test_cover_and_contents_are_laid_out_twice_and_have_the_page_numbers(setter, caplog):
+    sections = tuple(
+        Section(str(number), f"Topic {number}.", (Bullets("", ("Text",)),), starts_page=number < 4)
+        for number in range(1, 61)
+    )
+    entry = ContentsEntry("Last part", "Engineers", "The rest", sections[2].anchor)
+    cover = Cover("supported", "Supported", "As planned", None, (entry,))
+    document = replace(a_document(), sections=sections, cover=cover, has_contents=True, dense=True)
+
+    with caplog.at_level(logging.INFO, "weasyprint.progress"):
+        pages = page_texts(setter.document(document))
+
+    layouts = Counter(message for message in caplog.messages if "Creating layout - Page" in message)
+    assert [layouts.total(), max(layouts.values())] == [len(pages) + 3, 2]
+    assert "The rest 6" in pages[0]
+    assert "Topic 1. 4 Topic 2. 5 Topic 3. 6" in pages[1]
+    assert f"Topic 60. {len(pages)}" in pages[2]
+    assert f"3/{len(pages)}" in pages[2]
 
 
 @pytest.mark.slow

@@ -31,6 +31,7 @@ FACES = (  # family, weight and file
 WARM_UP_HTML = "<p>AaBb 0123 <strong>AaBb</strong></p><table><tr><th>x<td>x</table>"
 SIZE = re.compile(r'<svg[^>]* width="([\d.]+)" height="([\d.]+)"')
 DOTS_PER_INCH, POINTS_PER_INCH = 220, 72  # for rasterized images
+ANY_PAGE_NUMBER = '.page-number::after { content: "0" }'
 COLORS = 128  # palette size; enough for a few colors plus anti-aliasing
 
 
@@ -112,6 +113,8 @@ class Typesetter:
             html = document_html(document, flowing=flowing, opening=opening, printed=True)
             return self._lay_out(html, sheets)
 
+        if document.cover:
+            return self._with_page_numbers(document, sheets)
         laid_out = lay_out(flowing=False)
         if max_pages is None:
             return laid_out
@@ -122,6 +125,18 @@ class Typesetter:
         elif len(laid_out.pages) > max_pages:
             laid_out = lay_out(flowing=True)
         return laid_out
+
+    def _with_page_numbers(self, document: Document, sheets: list[Any]) -> Any:
+        """Lay out a document, and then its cover and contents again with the page numbers.
+
+        With ``target-counter()``, WeasyPrint would lay out each of those pages eight times.
+        """
+        html = document_html(document, printed=True)
+        laid_out = self._lay_out(html, [*sheets, self._css(ANY_PAGE_NUMBER)])
+        numbers = self._css(_page_number_style(laid_out.pages))
+        front_html = document_html(document, printed=True, front_only=True)
+        front = self._lay_out(front_html, [*sheets, numbers]).pages
+        return laid_out.copy([*front, *laid_out.pages[len(front) :]])
 
     def _write(self, laid_out: Any, **options: Any) -> tuple[bytes, set[str]]:
         """Convert a laid-out document to (PDF bytes, set of characters that no font covers)."""
@@ -175,6 +190,18 @@ class _MissingGlyphs(logging.Filter):
         if str(record.msg).startswith(".notdef glyph") and isinstance(record.args, tuple):
             self.characters.add(str(record.args[0]))
         return True
+
+
+def _page_number_style(pages: Sequence[Any]) -> str:
+    """Return CSS rules that print the page of each anchor, and the number of all pages."""
+    numbers: dict[str, int] = {}
+    for number, page in enumerate(pages, start=1):
+        for anchor in page.anchors:
+            numbers.setdefault(anchor, number)
+    rules = [f'@page dense {{ @bottom-right {{ content: counter(page) "/{len(pages)}" }} }}']
+    for anchor, number in numbers.items():
+        rules.append(f'.page-number[data-to="#{anchor}"]::after {{ content: "{number}" }}')
+    return "\n".join(rules)
 
 
 def _opening_overflows(pages: Sequence[Any]) -> bool:
