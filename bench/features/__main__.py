@@ -1,7 +1,7 @@
 """Times every feature through every interface: ``.venv/bin/python -m bench.features``.
 
-A first view follows a save that renames the cluster. The exit code is 1 if a page takes a second
-of CPU time, or if the process needs too much memory.
+A first view follows a save that renames the cluster, or that changes a node's serial number. The
+exit code is 1 if a page takes a second of CPU time, or if the process needs too much memory.
 """
 
 from __future__ import annotations
@@ -50,6 +50,9 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=1, help="for the VMs of the large job")
     parser.add_argument("--rounds", type=int, default=3, help="for each page, file and REST call")
     parser.add_argument("--only", default="", help="a pattern for the entries to time")
+    parser.add_argument(
+        "--edit", choices=("name", "serial"), default="name", help="what each save changes"
+    )
     options = parser.parse_args()
     warnings.filterwarnings("ignore", "Review these remarks")
     results = []
@@ -67,7 +70,7 @@ def main() -> int:
         for nodes, vms in ((4, jobs.regular_vms()), (12, jobs.irregular_vms(1500, options.seed))):
             job = jobs.sell(jobs.create_draft(team, user, nodes, vms, Path(folder, str(nodes))))
             print(f"\n{nodes} nodes and {len(vms)} VMs, in milliseconds of CPU time")
-            results.append(time_entries(Timers(job, web), options))
+            results.append(time_entries(Timers(job, web, options.edit), options))
     peak_mib = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss // 1024
     print(f"\nPeak memory: {peak_mib} MiB of {MAX_MIB}")
     return int(not all(results) or peak_mib > MAX_MIB)

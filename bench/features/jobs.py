@@ -8,6 +8,7 @@ from typing import Any
 
 from clusterwright import quick_start
 from planner.engine import plan_json
+from planner.engine.core.paths import replace_at
 from planner.engine.core.plan import Plan
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.importers.vms.files import read_inventory
@@ -42,6 +43,9 @@ class Job:
             return replace(plan, cluster=replace(plan.cluster, name=name))
 
         save(self.row, self.user, renamed)
+
+    def change_serial(self, serial: str) -> None:
+        save(self.row, self.user, lambda plan: replace_at(plan, ("nodes", 0, "serial"), serial))
 
 
 def regular_vms() -> list[Any]:

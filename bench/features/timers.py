@@ -49,8 +49,9 @@ def large_quote() -> str:
 class Timers:
     """``by_name`` has a function for each entry, whose name starts with its kind."""
 
-    def __init__(self, job: Job, web: Client) -> None:
+    def __init__(self, job: Job, web: Client, edit: str) -> None:
         self.job, self.web = job, web
+        self.save = job.rename_cluster if edit == "name" else job.change_serial
         _, token = create_token(user=job.user, name="Bench", scope="write", days=1)
         self.rest = Client(headers={"Authorization": f"Bearer {token}"})
         self.by_name: dict[str, Callable[[], Times]] = {}
@@ -87,7 +88,7 @@ class Timers:
             self._add(f"{'file' if '.' in path else 'page'} {path}", lambda: self._get(url()))
 
     def _after_save(self, request: Callable[[], object], lets_worker_run: bool = False) -> Times:
-        self.job.rename_cluster(f"CL{next(cluster_numbers)}")
+        self.save(f"CL{next(cluster_numbers)}")
         register_worker("bench")
         while lets_worker_run and Worker().run_idle_task():
             pass

@@ -1,4 +1,4 @@
-"""Decorators that cache results for the lifetime of the process or of a plan object."""
+"""Decorators that cache results for the process, for a plan object or for similar plans."""
 
 from __future__ import annotations
 
@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING, cast
 
 if TYPE_CHECKING:
     from planner.engine.core.plan import Plan
+
+MAX_SHARED_RESULTS = 4  # per function and process: those of the plans that people are editing
 
 
 def cache_for_process[**P, R](function: Callable[P, R]) -> Callable[P, R]:
@@ -52,6 +54,32 @@ def latest_per_plan[A, R](function: Callable[[Plan, A], R]) -> Callable[[Plan, A
         return entry[1]
 
     return answer
+
+
+def shared_by_revisions[R](
+    inputs: Callable[[Plan], object],
+) -> Callable[[Callable[[Plan], R]], Callable[[Plan], R]]:
+    """Reuse the result of a recent plan with equal ``inputs``, such as the revision before a save.
+
+    ``inputs`` must return everything that the result depends on.
+    """
+
+    def decorate(function: Callable[[Plan], R]) -> Callable[[Plan], R]:
+        recent: list[tuple[object, R]] = []  # the latest first
+
+        @wraps(function)
+        def answer(plan: Plan) -> R:
+            key, entries = inputs(plan), tuple(recent)  # Another thread may change the list.
+            entry = next((entry for entry in entries if entry[0] == key), None)
+            if entry is None:
+                entry = (key, function(plan))
+            others = [other for other in entries if other is not entry]
+            recent[:] = [entry, *others][:MAX_SHARED_RESULTS]
+            return entry[1]
+
+        return answer
+
+    return decorate
 
 
 def copy_cached[R](function: Callable[[Plan], R], old: Plan, new: Plan) -> None:

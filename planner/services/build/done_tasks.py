@@ -9,6 +9,7 @@ from django.utils import timezone
 from planner.engine.change_plan import ChangePlan, change_plan
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.same_work import same_work
 from planner.engine.core.text import formatting
 from planner.engine.documents.build_progress import Task, all_tasks, step_progress
 from planner.models import Plan as PlanRow, StepRecord, User
@@ -85,7 +86,7 @@ def _steps_by_task(row: PlanRow, plan: Plan, change: ChangePlan) -> dict[str, li
     if not recorded:
         return {}
     results = []
-    for index, stage in enumerate(step_progress(plan, recorded)):
+    for index, stage in enumerate(step_progress(same_work(plan), recorded)):
         for progress in stage.tasks:
             if progress.step and progress.step.is_handover:  # It has a later date than its task.
                 continue

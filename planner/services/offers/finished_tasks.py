@@ -13,6 +13,7 @@ from planner.engine.core.dates.project_dates import (
     RecordedWork,
     Underway,
 )
+from planner.engine.core.same_work import same_work
 from planner.models import Plan as PlanRow
 from planner.services.build.build_records import records_of
 from planner.services.build.done_tasks import task_progress
@@ -42,9 +43,9 @@ def finished_tasks(row: PlanRow) -> tuple[FinishedTask, ...]:
 
 
 def recorded_work(row: PlanRow) -> RecordedWork:
-    plan = row.document
-    if not (plan.has_tasks and records_of(row).exists()):
+    if not (row.document.has_tasks and records_of(row).exists()):
         return RecordedWork()
+    plan = same_work(row.document)
     window_hours = (plan.work.window.hours or 0) if plan.work.window else 0
     now = timezone.localtime().replace(tzinfo=None)
     done, started = task_progress(row, plan, change_plan(plan))

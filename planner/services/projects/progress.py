@@ -3,6 +3,7 @@
 from collections.abc import Collection
 from dataclasses import dataclass
 
+from planner.engine.core.same_work import same_work
 from planner.engine.core.text.formatting import pluralize
 from planner.engine.documents.build_progress import acceptance_progress, build_state, step_progress
 from planner.engine.validation.coverage import Coverage
@@ -39,9 +40,9 @@ class Progress:
 
 
 def count_progress(row: PlanRow) -> Progress:
-    results = attempts(row)
-    steps = build_state(step_progress(row.document, results))
-    tests = build_state(acceptance_progress(row.document, results))
+    plan, results = same_work(row.document), attempts(row)
+    steps = build_state(step_progress(plan, results))
+    tests = build_state(acceptance_progress(plan, results))
     return Progress(
         has_begun=bool(results),
         steps=steps.total,

@@ -10,7 +10,7 @@ from planner.engine.change_plan.kept_hosts.refusals import (
     late_server_reason,
     open_question,
 )
-from planner.engine.change_plan.kept_hosts.search import DeadEnd, Wave, find_order
+from planner.engine.change_plan.kept_hosts.search import DeadEnd, Order, Wave, find_order
 from planner.engine.change_plan.kept_hosts.site import Site
 from planner.engine.change_plan.kept_hosts.work import ReuseHost
 from planner.engine.change_plan.new_cluster.copying import copy_rate
@@ -18,8 +18,9 @@ from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.moves import wave_of
 from planner.engine.change_plan.new_cluster.waves import with_dates_and_pilot
 from planner.engine.change_plan.order_reasons import PILOT_FIRST
-from planner.engine.core.caching import once_per_plan
+from planner.engine.core.caching import once_per_plan, shared_by_revisions
 from planner.engine.core.plan import Plan
+from planner.engine.core.same_work import without_labels
 
 HAS_STARTED = "The work on the hosts has started, so the tasks up to that point keep their order."
 
@@ -40,10 +41,10 @@ class Turns:
 def planned_turns(plan: Plan) -> Turns:
     if obstacle := late_server_reason(plan) or open_question(plan):
         return Turns(obstacle=obstacle)
-    site = Site(plan)
-    order = find_order(site)
-    if isinstance(order, DeadEnd):
-        return Turns(obstacle=dead_end_reason(order))
+    order = _order_or_obstacle(plan)
+    if isinstance(order, str):
+        return Turns(obstacle=order)
+    site = _site(plan)
     rate = copy_rate(None, plan)
     packed = [wave_of(*turn, rate) for turn in order.turns if isinstance(turn, Wave)]
     waves = {wave.name: wave for wave in with_dates_and_pilot(plan, packed)}
@@ -69,6 +70,17 @@ def planned_turns(plan: Plan) -> Turns:
         order_refusal=refusal,
         order_adds_downtime=_shutdown_count(course) > _shutdown_count(usual),
     )
+
+
+@shared_by_revisions(without_labels)
+def _order_or_obstacle(plan: Plan) -> Order | str:
+    order = find_order(_site(plan))
+    return dead_end_reason(order) if isinstance(order, DeadEnd) else order
+
+
+@once_per_plan
+def _site(plan: Plan) -> Site:
+    return Site(plan)
 
 
 def _fixed_place(

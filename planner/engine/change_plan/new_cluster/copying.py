@@ -100,11 +100,11 @@ def data_gib(cluster: Plan, vm: Vm, disk: VmDisk) -> float:
     if used_gib is not None and disk.size_gib and disk.kind != "fixed":
         full_gib = sum(other.size_gib or 0 for other in vm.disks)
         return disk.size_gib * min(used_gib / full_gib, 1)
-    return (disk.size_gib or 0) * _fill_levels(cluster).get((disk.volume or "").casefold(), 1)
+    return (disk.size_gib or 0) * fill_levels(cluster).get((disk.volume or "").casefold(), 1)
 
 
 @once_per_plan
-def _fill_levels(cluster: Plan) -> dict[str, float]:
+def fill_levels(cluster: Plan) -> dict[str, float]:
     levels = {}
     for key, volume in cluster.volume_by_name.items():
         disks = disks_by_volume(cluster).get(key, ())

@@ -9,16 +9,17 @@ from planner.engine.change_plan.kept_hosts.turns import planned_turns
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.states import old_cluster
 from planner.engine.change_plan.new_cluster.successors import vm_successors
-from planner.engine.change_plan.new_cluster.volumes import ReusedVolumes, reused_volumes
+from planner.engine.change_plan.new_cluster.volumes import reused_volumes
 from planner.engine.change_plan.new_cluster.wave_names import PILOT, PILOT_STEP
-from planner.engine.change_plan.new_cluster.waves import migration_waves
+from planner.engine.change_plan.new_cluster.waves import migration_waves, waves_from_hosts
 from planner.engine.change_plan.starting_point import starting_point
-from planner.engine.core.caching import once_per_plan
+from planner.engine.core.caching import once_per_plan, shared_by_revisions
 from planner.engine.core.editing.rename_detection import find_renames, follow_path, moved_paths
 from planner.engine.core.paths import names_in, path
 from planner.engine.core.plan import Plan
 from planner.engine.core.running.baseline import without_baseline
 from planner.engine.core.running.kept_hosts import kept_hosts
+from planner.engine.core.same_work import without_labels
 from planner.engine.core.step_keys import MIGRATION_STEP, WAVE_IN_STEP_KEY
 from planner.engine.schema import Application, FixedWave, OwnWork
 from planner.engine.vm_moves.choices import choices_of, wave_method
@@ -50,10 +51,15 @@ def planned_waves(plan: Plan) -> tuple[MoveVms, ...]:
     if kept_hosts(plan) and (waves := planned_turns(plan).waves):
         return waves
     if plan.moves_from_hosts:
-        return migration_waves(None, plan, ReusedVolumes())
+        return waves_from_hosts(plan)
     if not (plan.baseline and plan.baseline.nodes and plan.nodes):
         return ()
-    old, new = vm_origin(plan), without_baseline(plan)
+    return _replacement_waves(plan)
+
+
+@shared_by_revisions(without_labels)
+def _replacement_waves(change: Plan) -> tuple[MoveVms, ...]:
+    old, new = vm_origin(change), without_baseline(change)
     return migration_waves(old, new, reused_volumes(old, new))
 
 

@@ -6,16 +6,17 @@ from typing import NamedTuple
 
 from planner.engine.analysis.placement.model import instance_names
 from planner.engine.analysis.waves import VMS_IN_WAVE, MoveGroup
-from planner.engine.change_plan.new_cluster.copying import vm_data_gib
+from planner.engine.change_plan.new_cluster.copying import fill_levels, vm_data_gib
 from planner.engine.change_plan.new_cluster.methods import cause_for_vm
 from planner.engine.change_plan.new_cluster.moves import VmMove, criticality_of
-from planner.engine.change_plan.new_cluster.old_hosts import cause_on_hosts
+from planner.engine.change_plan.new_cluster.old_hosts import cause_on_hosts, host_causes
 from planner.engine.change_plan.new_cluster.packing import ranked_group
 from planner.engine.change_plan.new_cluster.wave_members import WaveMember
 from planner.engine.change_plan.new_cluster.wave_timing import StopCause
-from planner.engine.core.caching import once_per_plan
+from planner.engine.core.caching import once_per_plan, shared_by_revisions
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan, at_least
+from planner.engine.core.running.kept_hosts import kept_hosts
 from planner.engine.core.workload.guest_os import parse_guest_os
 from planner.engine.core.workload.vm_origins import migrated_rows
 from planner.engine.core.workload.vms import is_outdated
@@ -55,7 +56,17 @@ class _Place(NamedTuple):
     is_pilot: bool = False
 
 
+def move_inputs(plan: Plan) -> tuple[object, ...]:
+    """Return all that ``host_moves`` reads, which leaves out most of the hardware."""
+    return (
+        (plan.scenario, plan.moves_from_hosts, plan.windows_server, plan.oldest_version),
+        (plan.work.waves, plan.work.even_waves, bool(kept_hosts(plan))),
+        (plan.vms, plan.migration, host_causes(plan), fill_levels(plan)),
+    )
+
+
 @once_per_plan
+@shared_by_revisions(move_inputs)
 def host_moves(plan: Plan) -> tuple[VmMove, ...]:
     vms, rows = {}, {}
     for vm in migrated_rows(plan):

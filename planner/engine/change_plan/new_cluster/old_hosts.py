@@ -33,14 +33,14 @@ def _hosts_by_name(plan: Plan) -> dict[str, OldHost]:
 
 def cause_on_hosts(plan: Plan, vm: Vm | None = None) -> StopCause | None:
     """Return what rules out a live migration from any of the hosts on which a VM may run."""
-    by_host = _causes(plan)
+    by_host = host_causes(plan)
     causes = {by_host[host.name] for host in hosts_of(plan, vm)}
     return next((cause for cause in CAUSES if cause in causes), None)
 
 
 def cause_via(plan: Plan, host: str, cause: StopCause | None) -> StopCause | None:
     """Return what stops a VM with that ``cause`` once it has moved to another existing host."""
-    return next((other for other in CAUSES if other in (cause, _causes(plan)[host])), cause)
+    return next((other for other in CAUSES if other in (cause, host_causes(plan)[host])), cause)
 
 
 def cause_on_all_hosts(plan: Plan) -> StopCause | None:
@@ -51,7 +51,7 @@ def cause_on_all_hosts(plan: Plan) -> StopCause | None:
 
 
 @once_per_plan
-def _causes(plan: Plan) -> dict[str, StopCause | None]:
+def host_causes(plan: Plan) -> dict[str, StopCause | None]:
     return {host.name: _cause(plan, host) for host in hosts_of(plan)}
 
 
@@ -82,7 +82,7 @@ def processor_cause(
 
 def missing_answers(plan: Plan, host: OldHost) -> Iterator[Answer]:
     """Yield what is unknown about a host, as far as it could still change how its VMs move."""
-    cause = _causes(plan)[host.name]
+    cause = host_causes(plan)[host.name]
     if host.windows_server is None and cause != "version":
         yield "version"
     if host.in_domain is None and cause not in ("version", "domain"):

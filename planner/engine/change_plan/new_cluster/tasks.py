@@ -30,6 +30,7 @@ from planner.engine.change_plan.new_cluster.effects import (
     wave_effect,
     wave_risk,
 )
+from planner.engine.change_plan.new_cluster.fixed_waves import planned_waves
 from planner.engine.change_plan.new_cluster.handovers import with_space_to_avoid_outage
 from planner.engine.change_plan.new_cluster.inherited_guesses import network_confirmations
 from planner.engine.change_plan.new_cluster.methods import may_lack_features
@@ -41,7 +42,7 @@ from planner.engine.change_plan.new_cluster.states import (
     without_volumes,
 )
 from planner.engine.change_plan.new_cluster.volumes import ReusedVolumes, reused_volumes
-from planner.engine.change_plan.new_cluster.waves import in_own_order, migration_waves
+from planner.engine.change_plan.new_cluster.waves import in_own_order
 from planner.engine.change_plan.new_cluster.wording import PILOT_REASON
 from planner.engine.change_plan.operations.backlog import Backlog, cluster_name, device_name
 from planner.engine.change_plan.operations.from_differences import add_domain_controllers
@@ -81,7 +82,7 @@ def beside_old_cluster(plan: Plan, today: Plan, start: StartingPoint, reason: st
     built = without_volumes(interim, volumes.handed_over)
     building = BuildCluster(built, volumes.clashing, volumes.shares, volumes.handed_over)
     building = replace(building, sets_up_backup=sells_backup(plan))
-    waves = migration_waves(old, new, volumes)
+    waves = planned_waves(plan)
     retirement = _retirement(old, new, volumes)
 
     schedule = TaskList(today)

@@ -15,7 +15,7 @@ from datetime import date
 from planner.engine.change_plan.edits.own_order import rearranged
 from planner.engine.change_plan.new_cluster.copying import copy_rate, estimated_rate
 from planner.engine.change_plan.new_cluster.handovers import handovers
-from planner.engine.change_plan.new_cluster.host_moves import host_moves
+from planner.engine.change_plan.new_cluster.host_moves import host_moves, move_inputs
 from planner.engine.change_plan.new_cluster.methods import cause_for_all
 from planner.engine.change_plan.new_cluster.move_vms import MoveVms
 from planner.engine.change_plan.new_cluster.moves import (
@@ -41,6 +41,7 @@ from planner.engine.change_plan.new_cluster.wave_names import (
     numbered_names,
     unused_name,
 )
+from planner.engine.core.caching import shared_by_revisions
 from planner.engine.core.plan import Plan
 from planner.engine.core.text.name_ranges import natural_sorted
 from planner.engine.schema import FixedWave
@@ -71,6 +72,15 @@ def migration_waves(old: Plan | None, new: Plan, volumes: ReusedVolumes) -> tupl
         unlisted = wave_of("all", [], pace.gb_per_hour)
         waves = [replace(unlisted, cause=cause_for_all(old, new), method=method)]
     return with_dates_and_pilot(new, waves)
+
+
+def _wave_inputs(plan: Plan) -> tuple[object, ...]:
+    return move_inputs(plan), pace_of(None, plan), _pilot_pace(None, plan)
+
+
+@shared_by_revisions(_wave_inputs)
+def waves_from_hosts(plan: Plan) -> tuple[MoveVms, ...]:
+    return migration_waves(None, plan, ReusedVolumes())
 
 
 def with_dates_and_pilot(new: Plan, waves: Sequence[MoveVms]) -> tuple[MoveVms, ...]:
