@@ -52,6 +52,7 @@ _LABEL = re.compile(
 )
 MAX_LABEL_WORDS = 4  # without a colon. A longer text is a note.
 _BANK = re.compile(r"\b(?:IBAN|BIC|SWIFT)\b", re.IGNORECASE)  # An account has its own currency.
+_PLAIN_NUMBER = re.compile(r"[\d.,]*")
 _UNCLEAR_SIGN = re.compile(r"(?<![A-Z])\$|\bkr\b")
 
 
@@ -99,6 +100,8 @@ def find_currency(
 
 
 def _with_codes(text: str) -> str:
+    if _PLAIN_NUMBER.fullmatch(text):  # Most cells are, and the search for names is slow.
+        return text
     codes = list(NAMES)
     return _NAME.sub(lambda match: f" {codes[(match.lastindex or 1) - 1]} ", text)
 

@@ -6,7 +6,8 @@ of these twice, or not at all, changes a cost without any sign.
 
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from itertools import accumulate, combinations, groupby, takewhile
+from itertools import accumulate, combinations, groupby
+from operator import attrgetter
 from typing import Literal, NamedTuple
 
 from planner.engine.core.grouping import by_key
@@ -208,8 +209,9 @@ class _Runs(NamedTuple):
         """Return the items of a run that makes an amount: several if possible, and the earliest."""
         runs = []
         for skipped in _subsets(list(filter(None, self.optional))) if cents > 0 else ():
-            kept = [row for row in self.above if not any(row.index in group for group in skipped)]
-            sums = list(accumulate((row.cents for row in kept), initial=0))
+            skipped_indexes = set[int]().union(*skipped)
+            kept = [row for row in self.above if row.index not in skipped_indexes]
+            sums = list(accumulate(map(attrgetter("cents"), kept), initial=0))
             start_by_sum = dict(zip(reversed(sums), range(len(kept), -1, -1), strict=True))
             for end in range(len(kept) + 1) if ends_anywhere else (len(kept),):
                 start = start_by_sum.get(sums[end] - cents, end)
@@ -254,11 +256,13 @@ def _find_bundles(rows: Sequence[QuoteRow], totals: Collection[int]) -> list[Dou
         return bool(row.quantity) and row.index not in taken
 
     for shown in (rows, [row for row in rows if not row.is_hidden]):
+        sums = list(accumulate(row.cents for row in shown))
+        positions_by_sum = by_key((cents, position) for position, cents in enumerate(sums))
         for position, row in enumerate(shown):
-            below = list(takewhile(is_free, shown[position + 1 :])) if is_free(row) else []
-            sums = list(accumulate(item.cents for item in below))
-            if row.cents and row.cents in sums[1:]:
-                components = below[: sums.index(row.cents, 1) + 1]
+            ends = positions_by_sum.get(sums[position] + row.cents, ())
+            last = next((end for end in ends if end > position + 1), position)
+            components = list(shown[position + 1 : last + 1])
+            if row.cents and components and all(map(is_free, (row, *components))):
                 doubts.append(Doubt("bundle", components, bundle=row))
                 taken.update(item.index for item in components)
     return doubts
