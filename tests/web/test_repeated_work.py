@@ -3,16 +3,21 @@
 import cProfile
 import pstats
 from dataclasses import replace
+from functools import partial
 
 import pytest
 from django.urls import reverse
 
 from planner.engine.analysis.placement import failure_scenarios
 from planner.engine.analysis.placement.after_failure import place_after_failure
+from planner.engine.change_plan import change_plan
+from planner.engine.change_plan.kept_hosts.search import find_order
 from planner.engine.change_plan.new_cluster.waves import migration_waves
+from planner.engine.core.paths import with_value
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_steps import numbered
+from planner.engine.documents.build_steps.model import once
 from planner.engine.documents.build_steps.workload.vm_data import vm_groups
 from planner.engine.documents.proposal.english.words import money
 from planner.engine.documents.proposal.failures import maintenance_outcomes
@@ -21,6 +26,7 @@ from planner.engine.offers.offer_json import InvalidOfferError
 from planner.engine.offers.prices import total
 from planner.engine.offers.schema import Price
 from planner.engine.rules import check
+from planner.engine.schema import OwnStep
 from planner.models import Offer, Project
 from planner.services.background.jobs import register_worker
 from planner.services.background.worker import Worker
@@ -31,7 +37,10 @@ from planner.services.offers.options import save_as_option
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
+from planner.services.projects.status_cache import status_of
+from tests.change_plan.new_cluster.moves import with_new_array
 from tests.support.jobs import complete_steps, open_page
+from tests.support.kept_hosts import three_esxi_hosts
 from tests.support.orders import Order
 from tests.support.pages import form_data
 from tests.support.projects import reloaded, save
@@ -77,9 +86,12 @@ def sold(drafted, alice):
 
 
 def rename_cluster(order):
-    save(
-        order.row, order.user, lambda plan: replace(plan, cluster=replace(plan.cluster, name="C2"))
-    )
+    save(order.row, order.user, lambda plan: with_value(plan, "cluster/name", "C2"))
+
+
+def add_own_step(row, user):
+    step = OwnStep(name="label", title="Label the rack", after="check-certifications")
+    save(row, user, lambda plan: replace(plan, work=replace(plan.work, steps=(step,))))
 
 
 def run_idle_tasks():
@@ -87,21 +99,65 @@ def run_idle_tasks():
         pass
 
 
-@pytest.mark.parametrize(
-    ("route", "proposals"),
-    [
-        ("plan", 0),
-        ("plan-findings", 0),
-        ("plan-handover", 0),
-        ("plan-steps", 0),
-        ("plan-order", 1),
-        ("plan-proposal-send", 1),
-    ],
-)
-def test_sold_job_plans_its_waves_once_after_a_save(web, sold, route, proposals):
-    built, waves = calls(lambda: open_page(web, route, sold), prepare, migration_waves)
+PROPOSALS_BY_ROUTE = {
+    "plan-handover": 0,
+    "plan-validation": 0,
+    "plan-findings": 0,
+    "plan": 0,
+    "plan-steps": 0,
+    "plan-order": 1,
+    "plan-proposal-send": 1,
+}
 
-    assert (built, waves) == (proposals, 1)
+
+def test_sold_job_plans_no_wave_after_a_new_title(web, sold, alice):
+    for route, proposals in PROPOSALS_BY_ROUTE.items():
+        save(sold, alice, partial(replace, title=f"For {route}"))
+
+        counts = calls(partial(open_page, web, route, sold), prepare, migration_waves)
+
+        assert counts == [proposals, 0], route
+
+
+@pytest.mark.parametrize("route", ["plan-handover", "plan-validation"])
+def test_stage_needs_no_step_after_a_new_cluster_name(web, sold, route):
+    assert calls(lambda: open_page(web, route, sold), once, change_plan) == [0, 0]
+
+
+def test_new_title_plans_no_wave_of_kept_hosts_or_of_a_replacement():
+    for plan in (three_esxi_hosts(), with_new_array()):
+        change_plan(plan)
+
+        counts = calls(
+            partial(change_plan, replace(plan, title="New")), find_order, migration_waves
+        )
+
+        assert counts == [0, 0]
+
+
+def test_edit_that_changes_no_vm_counts_the_steps_again_but_plans_no_wave(web, sold, alice):
+    before = status_of(reloaded(sold).project).progress[sold.pk]
+    register_worker("worker")
+    add_own_step(sold, alice)
+
+    assert calls(lambda: open_page(web, "plan-handover", sold), migration_waves) == [0]
+    assert status_of(reloaded(sold).project).progress[sold.pk].steps == before.steps + 1
+
+
+def test_plans_names_the_stage_without_rules_or_steps_and_leaves_them_to_the_worker(
+    web, sold, alice
+):
+    def stage():
+        return visit(web, reverse("plans")).texts("//*[@class='line-state' or @class='line-step']")
+
+    before = stage()
+    register_worker("worker")
+    add_own_step(sold, alice)
+
+    assert calls(stage, check, once, prepare) == [0, 0, 0]
+    assert stage() == ["Building", "Being updated"]
+    run_idle_tasks()
+    assert stage() == before
 
 
 def test_repeated_send_compares_nothing_again(web, drafted):
@@ -139,7 +195,9 @@ def test_price_workbook_simulates_no_maintenance(web, drafted):
     assert calls(download, prepare, maintenance_outcomes) == [1, 0]
 
 
-def test_counting_the_steps_writes_no_script_data_for_the_vms(web, sold):
+def test_counting_the_steps_writes_no_script_data_for_the_vms(web, sold, alice):
+    add_own_step(sold, alice)
+
     assert calls(lambda: open_page(web, "plan-findings", sold), vm_groups) == [0]
 
 

@@ -55,7 +55,7 @@ def refresh_statuses(projects: Iterable[Project]) -> None:
         for name in CACHED_FIELDS:
             setattr(callers_project, name, getattr(locked_project, name))
     # If the database is not writable, the status is computed without being stored.
-    _set_statuses([project for project in expired.values() if project.waiting_on is None])
+    _set_statuses([project for project in expired.values() if _has_expired(project)])
 
 
 def _has_expired(project: Project) -> bool:
@@ -65,13 +65,26 @@ def _has_expired(project: Project) -> bool:
     return valid_until is not None and valid_until < timezone.localdate()
 
 
-def refresh_newest_statuses(rows: PlanQuerySet, limit: int = MAX_PER_REQUEST) -> int:
+def keep_last_status(project: Project) -> bool:
+    """Let ``status_of`` return an outdated status for this object, and return whether it will."""
+    if project.waiting_on is None or not _has_expired(project):
+        return False
+    project.status_valid_until = None
+    return True
+
+
+def refresh_newest_statuses(
+    rows: PlanQuerySet, limit: int = MAX_PER_REQUEST, *, may_lag: bool = False
+) -> int:
     """Refresh up to ``limit`` expired projects of these plans, and return their number.
 
     The most recently changed ones go first. Call this before sorting a list by who has to act next.
-    The worker refreshes the rest, for example after a software update.
+    The worker refreshes the rest, for example after a software update. If the list ``may_lag``, it
+    also gets those whose last status the list can show meanwhile.
     """
-    is_expired = Q(waiting_on=None) | Q(status_valid_until__lt=timezone.localdate())
+    is_expired = Q(waiting_on=None)
+    if not may_lag:
+        is_expired |= Q(status_valid_until__lt=timezone.localdate())
     expired = Project.objects.filter(is_expired, pk__in=rows.order_by().values("project"))
     newest = list(expired.alias(saved=Max("plans__changed_at")).order_by(F("saved").desc())[:limit])
     refresh_statuses(newest)

@@ -5,7 +5,12 @@ from functools import cached_property
 
 from planner.engine.rules.stages import STAGES, Stage
 from planner.models import Plan as PlanRow
-from planner.services.plans.design_state import DesignState, design_state, question_counts
+from planner.services.plans.design_state import (
+    DesignState,
+    describes_cluster,
+    design_state,
+    question_counts,
+)
 from planner.services.projects.plan_stage import (
     NEXT_MILESTONE,
     PlanStage,
@@ -32,6 +37,10 @@ class Job:
     @cached_property
     def design(self) -> DesignState:
         return design_state(self.row)
+
+    @property
+    def is_description(self) -> bool:
+        return describes_cluster(self.row)
 
     @cached_property
     def _status(self) -> ProjectStatus:

@@ -88,7 +88,7 @@ def tests_mark(progress: Progress | None, *, is_past: bool) -> Mark:
 
 
 def _own_validation_mark(job: Job) -> Mark:
-    if job.design.is_description:
+    if job.is_description:
         return Mark("neutral", "Test-Cluster and drift")
     return validation_mark(job.progress, is_past=job.stage.is_in_operation)
 

@@ -34,7 +34,7 @@ def stage_marks(job: Job) -> dict[str, Mark]:
     marks = {"Design": design, "Checks": _checks(job, design)}
     if not job.is_guest:
         marks["Proposal"] = _proposal(job, job.sale) if job.sale else NOT_CHOSEN
-    if job.design.is_description:
+    if job.is_description:
         return marks | {"Documents": Mark("neutral", "As-built documentation and validation")}
     for title, mark_of in (("Order", _order), ("Build", _build), ("Handover", _handover)):
         marks[title] = NOT_CHOSEN if job.stage.is_not_chosen else _unless_closed(job, mark_of(job))
@@ -71,14 +71,14 @@ def _checks(job: Job, design: Mark) -> Mark:
         return findings
     if not design.is_done:
         return Mark("passed" if design.state == "passed" else "ahead", "The design is not complete")
-    was_built = job.stage.is_in_operation and not job.design.is_description
+    was_built = job.stage.is_in_operation and not job.is_description
     if was_built and (count := sum(job.questions.values())):
         return Mark("passed", f"{pluralize(count, 'question was', 'questions were')} not answered")
     return _unless_closed(job, questions_mark(job)) if job.due_count else findings
 
 
 def _proposal(job: Job, sale: ProjectStatus) -> Mark:
-    has_moved_on = job.stage.is_agreed and not job.design.is_description
+    has_moved_on = job.stage.is_agreed and not job.is_description
     if not (sale.offer or sale.release):
         return Mark("passed", "Not used") if has_moved_on else Mark("ahead", "Not started")
     if sale.questions:
