@@ -1,15 +1,19 @@
 """Mutation test of a seeded sample of conditions, comparisons and arithmetic.
 
-    python -m tools.mutations --seed 1 --count 24 planner/engine/offers
+    python -m tools.mutations RECORDS --seed 1 --count 24 planner/engine/offers
 
-It needs the file ``.coverage`` with a context for each test (see CONTRIBUTING.md). Each mutant is
+It needs the lines that each test executes, as ``tools.recorder`` writes them. Each mutant is
 written to a copy of the repository, where the tests that execute its line run until one fails.
 The everyday tests come first. All must pass without the mutation. A mutant that makes a test hang
 counts as caught.
+
+After deleting tests, add ``--earlier``. The mutants then come from the lines that the deleted tests
+executed, and those tests get to try each survivor in the earlier checkout.
 """
 
 import argparse
 import ast
+import filecmp
 import os
 import random
 import re
@@ -24,10 +28,10 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from coverage import CoverageData
+from tools.lost_lines import executed_lines
+from tools.recorder import COLLECTION, Record, read_records
 
 ROOT = Path(__file__).resolve().parent.parent
-COVERAGE = ROOT / ".coverage"
 NOT_COPIED = shutil.ignore_patterns(".*", "var")
 TESTS_FAILED = 1  # pytest's exit status
 MAX_TEST_SECONDS = 300  # The longest test takes about two minutes.
@@ -61,6 +65,7 @@ class Mutant(NamedTuple):
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("records", type=Path, help="the folder that tools.recorder wrote")
     parser.add_argument("paths", nargs="+", type=Path, help="modules or folders")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--count", type=int, default=24)
@@ -69,38 +74,58 @@ def main() -> None:
     )
     parser.add_argument("--max-tests", type=int, help="the limit for everyday and for slow tests")
     parser.add_argument("--only", type=int, nargs="+", help="the numbers of mutants to repeat")
+    parser.add_argument("--earlier", nargs=2, type=Path, metavar=("RECORDS", "CHECKOUT"))
     options = parser.parse_args()
-    if not COVERAGE.exists():
-        parser.error("record the coverage first, as CONTRIBUTING.md describes")
-    coverage = CoverageData(str(COVERAGE))
-    coverage.read()
     paths = [path.resolve().relative_to(ROOT) for path in options.paths]
-    mutants = draw_mutants(paths, options.count, options.seed, options.since)
+    candidates = list(_mutants(paths, _lines_at(options.since) if options.since else set()))
+    records, deleted = list(read_records(options.records)), []
+    if options.earlier:
+        earlier_records, checkout = options.earlier
+        tests = {record.test for record in records}
+        deleted = [record for record in read_records(earlier_records) if record.test not in tests]
+        candidates = _reached_by(deleted, candidates, checkout)
+    chance = random.Random(options.seed)  # noqa: S311 - no secret
+    mutants = chance.sample(candidates, min(options.count, len(candidates)))
     everyday = _everyday_tests()
     with tempfile.TemporaryDirectory() as folder:
-        copy = shutil.copytree(ROOT, Path(folder) / "copy", ignore=NOT_COPIED)
+        copy = shutil.copytree(ROOT, Path(folder, "present"), ignore=NOT_COPIED)
+        if options.earlier:
+            earlier_copy = shutil.copytree(checkout, Path(folder, "earlier"), ignore=NOT_COPIED)
         for number, mutant in enumerate(mutants, start=1):
             if options.only and number not in options.only:
                 continue
-            tests = _tests_of(mutant, coverage)
-            source, change = _mutate(mutant)
-            (copy / mutant.path).write_text(source)
+            tests = _tests_of(mutant, records)
             quick = [test for test in tests if test in everyday][: options.max_tests]
             slow = [test for test in tests if test not in everyday][: options.max_tests]
-            if quick and fails(quick, copy):
+            gone = _tests_of(mutant, deleted)[: options.max_tests]
+            if _is_caught(mutant, quick, copy):
                 result = "caught by an everyday test"
-            elif slow and fails(slow, copy):
+            elif _is_caught(mutant, slow, copy):
                 result = "caught by a slow test"
+            elif gone and _is_caught(mutant, gone, earlier_copy):
+                result = "CAUGHT ONLY by a deleted test"
             else:
-                result = f"SURVIVED {len(quick) + len(slow)} tests"
-            shutil.copy(ROOT / mutant.path, copy / mutant.path)
+                result = f"SURVIVED {len(quick) + len(slow) + len(gone)} tests"
+            change = _mutate(mutant)[1]
             print(f"{number} {result}: {mutant.path}:{mutant.line}: {change}", flush=True)
 
 
-def draw_mutants(paths: list[Path], count: int, seed: int, since: str | None) -> list[Mutant]:
-    candidates = list(_mutants(paths, _lines_at(since) if since else set()))
-    chance = random.Random(seed)  # noqa: S311 - no secret
-    return chance.sample(candidates, min(count, len(candidates)))
+def _reached_by(records: list[Record], mutants: list[Mutant], checkout: Path) -> list[Mutant]:
+    """Return the mutants on the recorded lines, in modules that are the same in ``checkout``."""
+    lines = executed_lines(records)
+    reached = [mutant for mutant in mutants if mutant.line in lines[str(mutant.path)]]
+    modules = {mutant.path for mutant in reached}
+    unchanged = {path for path in modules if filecmp.cmp(ROOT / path, checkout / path)}
+    return [mutant for mutant in reached if mutant.path in unchanged]
+
+
+def _is_caught(mutant: Mutant, tests: list[str], copy: Path) -> bool:
+    if not tests:
+        return False
+    (copy / mutant.path).write_text(_mutate(mutant)[0])
+    is_caught = fails(tests, copy)
+    shutil.copy2(ROOT / mutant.path, copy / mutant.path)
+    return is_caught
 
 
 def _lines_at(commit: str) -> set[str]:
@@ -143,15 +168,16 @@ def _mutate(mutant: Mutant) -> tuple[str, str]:
     return ast.unparse(tree), ast.unparse(node)
 
 
-def _tests_of(mutant: Mutant, coverage: CoverageData) -> list[str]:
+def _tests_of(mutant: Mutant, records: list[Record]) -> list[str]:
     """Return the first case of each test that executes the line, then the second, and so on.
 
     Tests whose names resemble the module's come first, because they are the most likely to fail.
     """
-    contexts = coverage.contexts_by_lineno(str(ROOT / mutant.path)).get(mutant.line, [])
+    module = str(mutant.path)
+    tests = {record.test for record in records if mutant.line in record.lines.get(module, ())}
     case_counts: Counter[str] = Counter()
     case_numbers = {}
-    for test in sorted({context.rpartition("|")[0] for context in contexts if context}):
+    for test in sorted(tests - {COLLECTION}):
         function = test.partition("[")[0]
         case_counts[function] += 1
         case_numbers[test] = case_counts[function]
