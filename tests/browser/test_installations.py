@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 import sys
+import zipfile
 from contextlib import contextmanager
 
 import pypdf
@@ -11,7 +12,7 @@ import pytest
 
 from planner import __version__
 from planner.paths import ROOT
-from tests.browser.walk import download_button, go_to_step
+from tests.browser.walk import download_button, skip_to_step
 from tests.project.scripts import wait_until
 from tests.support.service import command_of, find_descendants, free_port
 from tests.support.temporary_server import START_S, set_up, wait_for, wait_until_open
@@ -53,7 +54,7 @@ def serving(browser, folder, *command):
 def check_help_and_first_pdf(page):
     assert "Inter" in page.evaluate("getComputedStyle(document.body).fontFamily")
     assert "Importing VMs" in page.request.get("/guide/").text()
-    go_to_step(page, "Build plan")
+    skip_to_step(page, "Build plan")
     with page.expect_download() as download:
         download_button(page).click()
     assert pypdf.PdfReader(download.value.path()).metadata.producer.startswith("WeasyPrint")
@@ -99,15 +100,25 @@ def test_runserver_prints_a_pdf_and_reloads_with_its_worker(image, browser):
     assert "GET /s/(secret)/" in (image / "log").read_text()
 
 
-def wheel(programs, folder):
+@pytest.fixture(scope="module")
+def programs(tmp_path_factory):
+    """Return the program folder of a new virtual environment."""
+    folder = tmp_path_factory.mktemp("env")
+    run(sys.executable, "-m", "venv", folder)
+    return folder / "bin"
+
+
+@pytest.fixture(scope="module")
+def wheel(programs, tmp_path_factory):
     """``build`` creates the wheel from the source distribution, so this tests both."""
+    folder = tmp_path_factory.mktemp("wheel")
     run(programs / "pip", "install", "--quiet", "--target", folder / "tools", "build")
     run(programs / "python", "-m", "build", "--outdir", folder, ROOT, cwd=folder / "tools")
     [path] = folder.glob("*.whl")
     return path
 
 
-def git_url(_programs, folder):
+def git_url(folder):
     """Commit the files as they are now to a new repository, so that unsaved work is tested too."""
     repository = folder / "clusterwright.git"
     run("git", "init", "--quiet", "--bare", repository)
@@ -117,20 +128,23 @@ def git_url(_programs, folder):
     return f"git+{repository.as_uri()}"
 
 
-@pytest.fixture(scope="module")
-def programs(tmp_path_factory):
-    """Return the program folder of a new virtual environment, which keeps the dependencies."""
-    folder = tmp_path_factory.mktemp("env")
-    run(sys.executable, "-m", "venv", folder)
-    return folder / "bin"
+def file_checksums(wheel):
+    with zipfile.ZipFile(wheel) as archive:
+        return {file.filename: file.CRC for file in archive.infolist()}
 
 
 @pytest.mark.package
-@pytest.mark.parametrize("source", [wheel, git_url])
-def test_installed_package_runs_cli_and_serves_first_plan(tmp_path, browser, programs, source):
+def test_git_url_installs_the_same_files_as_the_wheel(tmp_path, programs, wheel):
+    """To install from a git URL, pip first builds a wheel in this way."""
+    run(programs / "pip", "wheel", "--no-deps", "--wheel-dir", tmp_path, git_url(tmp_path))
+
+    assert file_checksums(tmp_path / wheel.name) == file_checksums(wheel)
+
+
+@pytest.mark.package
+def test_installed_package_runs_cli_and_serves_first_plan(tmp_path, browser, programs, wheel):
     outside = outside_checkout(tmp_path)
-    run(programs / "pip", "uninstall", "--yes", "clusterwright")
-    run(programs / "pip", "install", "--quiet", "--no-compile", source(programs, tmp_path))
+    run(programs / "pip", "install", "--quiet", "--no-compile", wheel)
     command = programs / "clusterwright"
     plan = ROOT / "planner" / "examples" / "iscsi-2node-2025.json"
 
@@ -138,7 +152,7 @@ def test_installed_package_runs_cli_and_serves_first_plan(tmp_path, browser, pro
     assert "supported" in run(command, "check", plan, **outside)
     script = "import clusterwright as c, sys; print(c.check(c.read(sys.argv[1])).verdict)"
     assert run(programs / "python", "-c", script, plan, **outside) == "supported\n"
-    run(command, "pdf", plan, "-o", "plan.pdf", **outside)
+    run(command, "pdf", plan, "--part", "summary", "-o", "plan.pdf", **outside)
     assert pypdf.PdfReader(tmp_path / "plan.pdf").metadata.producer.startswith("WeasyPrint")
     with serving(browser, tmp_path, command, "serve", "--port") as (_, page):
         check_help_and_first_pdf(page)

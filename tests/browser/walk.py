@@ -6,6 +6,11 @@ import pytest
 from playwright.sync_api import expect
 
 MAX_STOPS = 80  # Tab key presses per page
+# Returns null if there are no elements, or if one of them has left the page.
+HAS_FOCUS = """(elements) => {
+  const areCurrent = elements.length > 0 && elements.every((each) => each.isConnected);
+  return areCurrent ? elements.includes(document.activeElement) : null;
+}"""
 
 # Filling all fields of an object in one call is faster. Each field still has to exist and be
 # visible and enabled, as it would for a user.
@@ -61,9 +66,17 @@ def open_stage(page, title):
 
 
 def tab_to(page, control):
-    """Move the focus to a control by keyboard."""
+    """Move the focus to a control by keyboard.
+
+    Finding a control takes longer than pressing a key, so it is found again only if it is replaced.
+    """
+    elements = []
     for _ in range(MAX_STOPS):
-        if control.and_(page.locator(":focus")).count():
+        has_focus = page.evaluate(HAS_FOCUS, elements)
+        if has_focus is None:
+            elements = control.element_handles()
+            has_focus = page.evaluate(HAS_FOCUS, elements)
+        if has_focus:
             return
         page.keyboard.press("Tab")
     pytest.fail(f"The Tab key does not reach {control}")
@@ -98,12 +111,29 @@ def open_link_form(page):
         page.get_by_text("Create a link", exact=True).click()
 
 
+def current_step(page):
+    return page.locator(".steps [aria-current=step] b").text_content()
+
+
+def go_to_next_step(page):
+    """Select Next in the wizard, and assert that it accepts the answers."""
+    before = current_step(page)
+    press(page, next_button(page))
+    assert current_step(page) != before, page.get_by_role("main").inner_text()
+
+
 def go_to_step(page, title):
     """Select Next in the wizard until the step with this title is shown."""
-    current = page.locator(".steps [aria-current=step] b")
-    while (before := current.text_content()) != title:
-        press(page, next_button(page))
-        assert current.text_content() != before, page.get_by_role("main").inner_text()
+    while current_step(page) != title:
+        go_to_next_step(page)
+
+
+def skip_to_step(page, title):
+    """Save the wizard's current step, and open a later one without visiting those between."""
+    go_to_next_step(page)
+    if current_step(page) != title:
+        link = page.locator(".steps a", has=page.locator("b").get_by_text(title, exact=True))
+        page.goto(link.get_attribute("href"))
 
 
 def choose(page, question, answer):
