@@ -4,6 +4,7 @@ A test that uses ``page`` fails if the page violates the Content Security Policy
 """
 
 import os
+import socket
 from pathlib import Path
 
 import pytest
@@ -64,6 +65,8 @@ def live_server():
     server = LiveServer("localhost", start=False)
     server.thread.static_handler = CachedStaticFiles
     server.start()
+    # Django sends headers and body separately, and the body would wait for a delayed ACK.
+    server.thread.httpd.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     yield server
     server.stop()
 
@@ -106,14 +109,19 @@ def scripted(browser, live_server):
     context.close()
 
 
-def sign_in(page, email, path="/plans/"):
-    """Sign the user in with a session cookie and open ``path``. The form has its own tests."""
+def add_session(page, email):
+    """Sign the user in with a session cookie. The form has its own tests."""
     client = Client()
     client.force_login(User.objects.get(email=email))
     value = client.cookies["sessionid"].value
     page.context.add_cookies(
         [{"name": "sessionid", "value": value, "domain": "localhost", "path": "/"}]
     )
+
+
+def sign_in(page, email, path="/plans/"):
+    """Sign the user in and open ``path``."""
+    add_session(page, email)
     page.goto(path)
 
 
@@ -125,12 +133,13 @@ def find_message(page, text, **options):
     return page.get_by_role("main").get_by_text(text, **options)
 
 
-def barriers(page):
+def barriers(page, *, on_phone=False):
     """Check the page for accessibility problems, and return a dict of the checks that failed.
 
     ``"light"`` and ``"dark"`` hold the axe violations in each color scheme. In dark mode, only
     color contrast is checked, because nothing else differs. ``"wide"`` and ``"phone"`` hold the
-    horizontal overflow in pixels, in the current window and at phone width.
+    horizontal overflow in pixels, in the current window and at phone width. With ``on_phone``,
+    axe also checks the page at phone width, and ``"light phone"`` holds those violations.
     """
     found = {"light": violations(page), "wide": sideways_px(page)}
     page.emulate_media(color_scheme="dark")
@@ -139,6 +148,8 @@ def barriers(page):
     window = page.viewport_size
     page.set_viewport_size({"width": 390, "height": 844})
     found["phone"] = sideways_px(page)
+    if on_phone:
+        found["light phone"] = violations(page)
     page.set_viewport_size(window)
     return {where: each for where, each in found.items() if each}
 
@@ -160,7 +171,7 @@ def violations(page, *only):
     axe = Axe()
     if page.evaluate("window.axe === undefined"):
         page.evaluate(axe.axe_script)
-    found = page.evaluate("options => axe.run(options)", options)["violations"]
+    found = page.evaluate("async options => (await axe.run(options)).violations", options)
     return [
         (each["id"], each["impact"], [node["target"] for node in each["nodes"]][:3])
         for each in found

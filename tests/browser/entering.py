@@ -17,8 +17,7 @@ without_script = pytest.mark.parametrize("page", ["no script"], indirect=True)
 
 def ask(page, team, alice):
     row = a_bare_project(team, alice, client=Client(name="Nordsee Logistics"))["A"]
-    sign_in(page, alice.email)
-    page.goto(f"/plans/{row.code}/wizard/project/")
+    sign_in(page, alice.email, f"/plans/{row.code}/wizard/project/")
     name = page.locator('input[value="Nordsee Logistics"]')
     name.fill("Nordsee Logistik AG")
     name.press("Enter")

@@ -14,13 +14,13 @@ from tests.support.cluster_reports import report_of
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 
+@pytest.mark.usefixtures("cluster_reports_here")
 def test_deviation_can_be_copied_to_plan_by_keyboard(scripted, team, alice):
     row = create_plan(team=team, plan=set_with_iscsi(), by=alice)
     report = report_of(row.document)
     without_witness(report)
     more_processors(report)
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{row.code}/validation/as-built/")
+    sign_in(scripted, "alice@example.org", f"/plans/{row.code}/validation/as-built/")
     assert barriers(scripted) == {}
 
     file = {"name": "CL.json", "mimeType": "text/plain", "buffer": json.dumps(report).encode()}

@@ -9,10 +9,11 @@ from playwright.sync_api import expect
 from planner.engine.change_plan import change_plan
 from planner.models import Plan as PlanRow
 from planner.services.plans.today import create_project
-from tests.browser.conftest import barriers, in_both_modes, sign_in
+from tests.browser.conftest import barriers, sign_in
 from tests.browser.entering import enter_addresses, enter_ports, enter_servers, fill
 from tests.browser.walk import choose, go_to_step, next_button, open_stage, press
 from tests.support.cluster_reports import report_bytes
+from tests.support.generated import select_cases
 from tests.support.running import running_cluster
 from tests.support.stored import now
 from tests.web.design.running_clusters import with_blocker, with_downtime
@@ -59,7 +60,9 @@ def enter_prices(page):
     return " ".join(page.locator(".prices tr:has(.unit-price input)").all_inner_texts()).lower()
 
 
-@in_both_modes
+@pytest.mark.parametrize(
+    "page", select_cases(["script", "no script"], exhaustive_only=["script"]), indirect=True
+)
 def test_entered_cluster_gets_a_priced_proposal(page, alice, team):
     loads = start(page, alice)
     page.get_by_label("Windows Server version").select_option("2022")
@@ -91,6 +94,7 @@ def test_entered_cluster_gets_a_priced_proposal(page, alice, team):
     assert "northwind" not in prices
 
 
+@pytest.mark.usefixtures("cluster_reports_here")
 def test_reported_cluster_gets_a_priced_proposal(page, alice, team, tmp_path):
     report = tmp_path / "report.json"
     report.write_bytes(report_bytes(running_cluster()))

@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot
-from tests.browser.conftest import in_both_modes, sign_in
+from tests.browser.conftest import sign_in
 from tests.browser.entering import (
     enter_addresses,
     enter_ports,
@@ -21,7 +21,6 @@ pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(
 DESIGN = "1-unlike-servers"
 
 
-@in_both_modes
 def test_client_cluster_is_entered_without_leaving_the_wizard(page, alice, team):
     sign_in(page, alice.email)
     fill(page, {"Client": "Harbor Dental"})

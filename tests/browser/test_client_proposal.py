@@ -47,7 +47,7 @@ def enter_prices(page):
 
 
 @pytest.mark.very_slow
-def test_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
+def test_proposal_can_be_priced_released_and_superseded(scripted, request, alice, team):
     page = scripted
     row = create_plan(team=team, plan=derive(THREE_NODES), by=alice)
     sign_in(page, alice.email, f"/plans/{row.code}/")
@@ -85,6 +85,7 @@ def test_proposal_can_be_priced_released_and_superseded(scripted, alice, team):
     assert len(pdf.pages) == 7
     assert "Second way" in "".join(node.text or "" for node in word.element.body.iter())
 
+    request.getfixturevalue("stub_proposal_pdf")  # The published PDFs are not opened.
     for number in (1, 2):
         if number == 2:
             page.get_by_text("Publish a new version").click()

@@ -11,7 +11,7 @@ from planner.models import Export
 from planner.services.background import jobs
 from planner.services.documents import exports
 from planner.services.plans.saving import create_plan
-from tests.browser.conftest import barriers, in_both_modes, sign_in, violations
+from tests.browser.conftest import add_session, barriers, in_both_modes, sign_in, violations
 from tests.support.builders import a_plan, example
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
@@ -23,7 +23,7 @@ WAIT_MS = 15_000
 def test_download_button_shows_progress_and_saves_pdf(page, request, team, alice):
     is_scripted = request.node.callspec.params["page"] == "script"
     row = create_plan(team=team, plan=a_plan(), by=alice)
-    sign_in(page, "alice@example.org")
+    add_session(page, "alice@example.org")
     status = page.get_by_role("banner" if is_scripted else "main").locator(".download-status")
     downloads, found = [], {}
     page.on("download", lambda download: downloads.append(download))
@@ -56,8 +56,7 @@ def test_download_button_shows_progress_and_saves_pdf(page, request, team, alice
 
 def test_requesting_word_download_stores_which_chapters_user_deselected(page, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
-    sign_in(page, "alice@example.org")
-    page.goto(f"/plans/{row.code}/documents/")
+    sign_in(page, "alice@example.org", f"/plans/{row.code}/documents/")
     page.get_by_text("Select chapters").click()
     page.get_by_label("Storage", exact=True).uncheck()
 
@@ -71,7 +70,7 @@ def test_requesting_word_download_stores_which_chapters_user_deselected(page, te
 
 def test_opening_documents_page_queues_build_plan_pdf(scripted, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
 
     with scripted.expect_response("**/prepare/"):
         scripted.goto(f"/plans/{row.code}/documents/")
@@ -81,8 +80,7 @@ def test_opening_documents_page_queues_build_plan_pdf(scripted, team, alice):
 
 def test_build_plan_page_is_accessible_and_prints_with_footer(scripted, team, alice):
     row = create_plan(team=team, plan=example("article-3nic-iscsi"), by=alice)
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{row.code}/documents/")
+    sign_in(scripted, "alice@example.org", f"/plans/{row.code}/documents/")
 
     scripted.get_by_role("button", name="View and print").click()
 

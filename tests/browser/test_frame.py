@@ -9,9 +9,10 @@ from planner.engine.core.running.baseline import start_change
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.optional_chapters import CHAPTERS
 from planner.engine.schema import ClosedDates
-from planner.services.background import worker
+from planner.services.background import jobs, worker
+from planner.services.documents import exports
 from planner.services.plans.saving import create_plan
-from tests.browser.conftest import sign_in
+from tests.browser.conftest import add_session, sign_in
 from tests.browser.walk import press
 from tests.support.kept_hosts import one_kept_host
 from tests.support.projects import a_running_project
@@ -46,7 +47,7 @@ def test_every_kind_of_link_saves_the_step(page, team, alice):
         (None, "Today", today.get_absolute_url() + STEP),
     ]
     frame = page.get_by_role("banner").or_(page.get_by_role("navigation"))
-    sign_in(page, alice.email)
+    add_session(page, alice.email)
 
     for number, (menu, link, target) in enumerate(exits, start=1):
         servers = (f"192.0.2.{number}", "192.0.2.53")
@@ -62,14 +63,10 @@ def test_every_kind_of_link_saves_the_step(page, team, alice):
         assert now(row).directory.dns_servers == servers, link
 
 
-@pytest.mark.parametrize("is_phone", [False, True])
-def test_download_contains_the_answer_that_was_just_typed(page, row, team, alice, is_phone):
+def test_download_contains_the_answer_that_was_just_typed(page, row, team, alice):
     team.plans.update(left_out=list(CHAPTERS))  # A short PDF is enough.
-    page.set_viewport_size({"width": 390 if is_phone else 1440, "height": 900})
     sign_in(page, alice.email, row.get_absolute_url() + STEP)
     page.get_by_label("Cluster name").fill("JUSTTYPED")
-    if is_phone:
-        page.get_by_role("button", name="Menu").click()
 
     with page.expect_download(timeout=120_000) as download:
         press(page, page.get_by_role("button", name="Download build plan"))
@@ -78,6 +75,22 @@ def test_download_contains_the_answer_that_was_just_typed(page, row, team, alice
 
     sheets = pypdf.PdfReader(download.value.path()).pages
     assert any("JUSTTYPED" in sheet.extract_text() for sheet in sheets)
+    expect(page).to_have_url(row.get_absolute_url() + STEP)
+
+
+def test_download_in_the_phone_menu_is_for_the_answer_that_was_just_typed(page, row, alice):
+    page.set_viewport_size({"width": 390, "height": 900})
+    sign_in(page, alice.email, row.get_absolute_url() + STEP)
+    page.get_by_label("Cluster name").fill("JUSTTYPED")
+    page.get_by_role("button", name="Menu").click()
+
+    with page.expect_download():
+        press(page, page.get_by_role("button", name="Download build plan"))
+        page.get_by_text("The background service is not responding.").wait_for()
+        row.refresh_from_db()
+        exports.store_document(jobs.claim_job(exports.current_export(row)), b"%PDF-")
+
+    assert now(row).cluster.name == "JUSTTYPED"
     expect(page).to_have_url(row.get_absolute_url() + STEP)
 
 

@@ -11,7 +11,7 @@ from planner.engine.schema import Vm
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.web.parts.grid.sections import BY_SLUG
-from tests.browser.conftest import in_both_modes, sign_in
+from tests.browser.conftest import add_session, in_both_modes, sign_in
 from tests.browser.walk import press, save
 from tests.sizing.answer_sets import THREE_NODES
 from tests.support.builders import a_network, a_nic, a_node, a_plan, an_interface, example
@@ -35,7 +35,7 @@ def open_page(alice):
 
     def open_step(page, row, slug):
         if page.url == "about:blank":
-            sign_in(page, "alice@example.org")
+            add_session(page, "alice@example.org")
         page.goto(tab_url(row.code, slug) if slug in BY_SLUG else f"/plans/{row.code}/{slug}/")
 
     return open_step

@@ -7,7 +7,7 @@ from django.utils import timezone
 from planner.engine import plan_json
 from planner.models import QuestionLink, ShareLink, User
 from planner.services.plans.saving import create_plan, save_plan
-from tests.browser.conftest import sign_in
+from tests.browser.conftest import add_session
 from tests.documents.pdf.hostile import filled
 from tests.support import world
 from tests.support.builders import EXAMPLES
@@ -42,7 +42,7 @@ def test_injected_scripts_do_not_run_on_any_page(scripted, plan, alice):
     complaints, found, shown = [], [], 0
     scripted.on("console", lambda each: complaints.append((scripted.url, each.text)))
     scripted.on("pageerror", lambda each: complaints.append((scripted.url, str(each))))
-    sign_in(scripted, alice.email)
+    add_session(scripted, alice.email)
     pages = [
         world.address(name, plan) for name, row in ROUTES.items() if row.get and name not in LEFT
     ]

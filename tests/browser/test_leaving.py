@@ -10,7 +10,7 @@ from planner.engine.core.paths import with_value
 from planner.engine.schema import MaintenanceWindow
 from planner.models import Plan as PlanRow, StepRecord
 from planner.services.plans.saving import create_plan, save_plan
-from tests.browser.conftest import sign_in
+from tests.browser.conftest import add_session
 from tests.browser.entering import ask
 from tests.browser.walk import press
 from tests.support.kept_hosts import one_kept_host
@@ -37,7 +37,7 @@ def row(team, alice):
 @pytest.fixture
 def page(scripted, row):
     scripted.on("dialog", lambda dialog: pytest.fail("The browser asked before leaving."))
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
     return scripted
 
 
@@ -150,7 +150,7 @@ def test_answers_are_discarded_at_the_question_about_the_client(scripted, team, 
 
 @pytest.mark.very_slow
 def test_browser_warns_about_rows_that_have_not_been_pasted(scripted, row):
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
     visit(scripted, row, "requirements/")
     scripted.get_by_text("Paste from Excel").click()
     scripted.get_by_label("Rows to paste").fill("WEB\t1\t2\t8")

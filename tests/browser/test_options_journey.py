@@ -9,10 +9,11 @@ import pytest
 from playwright.sync_api import expect
 
 from planner.engine import plan_json
+from planner.engine.documents.optional_chapters import CHAPTERS
 from planner.models import Plan as PlanRow
 from planner.services.background import jobs, worker
 from tests.browser.conftest import barriers, in_both_modes, sign_in, violations
-from tests.browser.consultant import FIRST, Hand, create_plan, two_options
+from tests.browser.consultant import FIRST, TWO_OPTIONS, Hand, create_plan, two_options
 from tests.browser.walk import open_stage, press
 from tests.support.projects import a_bare_project
 
@@ -29,6 +30,7 @@ def accept_option_b(browser, address):
     with browser.new_context(viewport=PHONE, has_touch=True) as context:
         phone = context.new_page()
         phone.goto(address)
+        expect(phone.get_by_role("radio", name=re.compile(r"^[AB]\b"))).to_have_count(2)
         form = phone.locator("form", has=phone.get_by_role("button", name="Accept proposal"))
         form.get_by_role("radio", name=re.compile("^B")).tap()
         form.get_by_label("Your name").fill("Jane Doe")
@@ -41,10 +43,16 @@ def accept_option_b(browser, address):
 @pytest.mark.very_slow
 @pytest.mark.usefixtures("team", "stub_proposal_pdf")
 def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, browser, alice):
+    """The way from the wizard to the client's link also stays within its page and click limits."""
     page, hand = scripted, Hand(scripted)
     sign_in(page, alice.email)
     create_plan(hand, FIRST | {"Number of nodes": "3 nodes"})
-    accept_option_b(browser, two_options(hand, worker.run_batch))
+    hand.start_counting()
+    client_link = two_options(hand, worker.run_batch)
+    assert hand.pages < hand.clicks <= TWO_OPTIONS.clicks  # selecting the storage loads no page
+    assert hand.pages <= TWO_OPTIONS.pages
+    expect(page.get_by_role("button", name="Copy")).to_be_visible()
+    accept_option_b(browser, client_link)
 
     press(page, page.get_by_role("banner").get_by_role("link", name="Plans"))
     press(page, page.get_by_role("main").get_by_role("link", name="Contoso", exact=True).first)
@@ -60,6 +68,7 @@ def test_engineer_downloads_kit_of_the_option_that_client_accepted(scripted, bro
     assert barriers(page) == {}
     hand.press("Open option B")
 
+    PlanRow.objects.update(left_out=list(CHAPTERS))  # Only the PDF's cover is read.
     jobs.register_worker("test")
     with page.expect_response("**/documents/make/"):
         page.get_by_role("button", name="Download build kit").click()

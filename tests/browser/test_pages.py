@@ -11,7 +11,7 @@ from planner.services.plans.saving import create_plan
 from planner.services.projects.stages import enter_stage
 from planner.services.teams import teams
 from planner.web.parts.grid.sections import PLAN_SECTIONS
-from tests.browser.conftest import barriers, sign_in, violations
+from tests.browser.conftest import add_session, barriers, sign_in, violations
 from tests.browser.walk import press, save
 from tests.support.builders import EXAMPLES, example
 from tests.support.jobs import complete_steps, job_at
@@ -92,7 +92,7 @@ def test_invitation_page_passes_accessibility_checks(scripted, alice, team):
 @pytest.mark.very_slow
 @pytest.mark.parametrize("part", range(3))
 def test_signed_in_pages_are_accessible_without_horizontal_scrolling(scripted, plan, part):
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
     start = f"/plans/{plan.code}/"
     steps = [
         *(section.path(section.tabs[0]) for section in PLAN_SECTIONS),
@@ -191,7 +191,7 @@ def test_saving_and_simulating_failure_are_announced_to_screen_readers_and_keep_
 ):
     """Also check that the memory legend's swatches stay distinct in forced-colors mode."""
     plan = create_plan(team=team, plan=example("iscsi-2node-2025"), by=alice)
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
     scripted.emulate_media(forced_colors="active")
     scripted.goto(f"/plans/{plan.code}/requirements/")
     squares = scripted.locator(".memory-key > span").evaluate_all(
@@ -217,7 +217,7 @@ def test_long_title_without_spaces_wraps_within_viewport(scripted, team, alice, 
     plan = Plan(title="W" * 120, environment="lab", windows_server="2022")
     row = create_plan(team=team, plan=plan, by=alice)
     scripted.set_viewport_size({"width": width_px, "height": 900})
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
 
     widths_px = []
     paths = ("", "documents/", "documents/order/", "handover/", "findings/", "delete/")
@@ -233,7 +233,7 @@ def test_plan_list_cells_do_not_overlap_on_phone(scripted, team, alice):
     plan = Plan(title="Bare", environment="lab", windows_server="2022")
     create_plan(team=team, plan=plan, by=alice)
     scripted.set_viewport_size({"width": 390, "height": 900})
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
 
     scripted.goto("/plans/")
 
@@ -249,8 +249,7 @@ def test_plan_list_cells_do_not_overlap_on_phone(scripted, team, alice):
 def test_quorum_form_shows_only_fields_of_selected_witness_type(scripted, team, alice):
     plan = Plan(title="Bare", environment="lab", windows_server="2022")
     row = create_plan(team=team, plan=plan, by=alice)
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{row.code}/cluster/quorum/")
+    sign_in(scripted, "alice@example.org", f"/plans/{row.code}/cluster/quorum/")
     shown = {}
 
     for witness in ("cloud", "disk", "file_share"):
@@ -271,7 +270,7 @@ def test_cluster_drawing_fits_plan_page_without_scrolling(scripted, team, alice)
     plan = plan_json.loads((EXAMPLES / "iscsi-6node-2022.json").read_bytes())
     row = create_plan(team=team, plan=plan, by=alice)
     scripted.set_viewport_size({"width": 1440, "height": 900})
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
 
     scripted.goto(f"/plans/{row.code}/")
 

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from tests.browser.conftest import in_both_modes, sign_in
+from tests.browser.conftest import add_session, in_both_modes, sign_in
 from tests.browser.walk import press
 from tests.conftest import PASSWORD
 from tests.support.builders import a_plan, example
@@ -25,8 +25,7 @@ def plan(alice, team):
 
 
 def test_accepting_finding_keeps_and_rechecks_unsaved_input(scripted, plan):
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{plan.code}/cluster/platform/")
+    sign_in(scripted, "alice@example.org", f"/plans/{plan.code}/cluster/platform/")
     panel = scripted.locator("#findings")
     expect(panel.get_by_text(TOO_LONG)).to_be_visible()
     scripted.fill("[name=cluster-name]", "CLUSTER01")
@@ -55,8 +54,7 @@ def test_accepting_finding_keeps_and_rechecks_unsaved_input(scripted, plan):
 
 
 def test_half_typed_reason_for_accepting_finding_is_kept_when_findings_refresh(scripted, plan):
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{plan.code}/cluster/platform/")
+    sign_in(scripted, "alice@example.org", f"/plans/{plan.code}/cluster/platform/")
     findings = scripted.locator("#findings .finding", has=scripted.locator(".accept"))
     finding = findings.filter(has_not_text="CLUSTER_PRODUCTION_1").first  # It outlasts the rename.
     finding.get_by_text("Reason and source").click()
@@ -72,7 +70,7 @@ def test_half_typed_reason_for_accepting_finding_is_kept_when_findings_refresh(s
 
 
 def test_findings_panel_update_does_not_shift_form(scripted, plan):
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
     scripted.set_viewport_size({"width": 1440, "height": 900})
     scripted.goto(f"/plans/{plan.code}/cluster/platform/")
     field = scripted.locator("[name=cluster-name]")
@@ -90,8 +88,7 @@ def test_findings_panel_update_does_not_shift_form(scripted, plan):
 @in_both_modes
 def test_quorum_form_shows_fields_for_selected_witness_type(page, alice, team):
     row = create_plan(team=team, plan=a_plan(), by=alice)
-    sign_in(page, "alice@example.org")
-    page.goto(f"/plans/{row.code}/cluster/quorum/")
+    sign_in(page, "alice@example.org", f"/plans/{row.code}/cluster/quorum/")
     asked = page.locator("[name^=quorum-witness_]:visible")
 
     def names():
@@ -111,8 +108,7 @@ def test_quorum_form_shows_fields_for_selected_witness_type(page, alice, team):
 
 def test_unsaved_node_row_is_checked_while_typing(scripted, alice, team):
     row = create_plan(team=team, plan=a_plan(), by=alice)
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{row.code}/servers/nodes/")
+    sign_in(scripted, "alice@example.org", f"/plans/{row.code}/servers/nodes/")
 
     scripted.get_by_role("button", name="Add node").click()
     scripted.get_by_role("button", name="Add node").click()
@@ -125,7 +121,7 @@ def test_unsaved_node_row_is_checked_while_typing(scripted, alice, team):
 def test_leaving_page_shows_warning_only_if_input_would_be_lost(scripted, plan):
     asked = []
     scripted.on("dialog", lambda dialog: (asked.append(dialog.type), dialog.accept()))
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
     item = f"/plans/{plan.code}/servers/nodes/1/"
 
     scripted.goto(item)
@@ -153,8 +149,7 @@ def is_check(request):
 
 
 def test_offline_save_shows_error_and_keeps_input(scripted, plan):
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{plan.code}/cluster/platform/")
+    sign_in(scripted, "alice@example.org", f"/plans/{plan.code}/cluster/platform/")
     scripted.context.set_offline(True)
     # Typing and leaving the field each start a check, which writes its own failure message.
     with scripted.expect_event("requestfailed", is_check):
@@ -198,8 +193,7 @@ def test_save_keeps_input_if_server_stops_after_last_check(scripted, plan):
 
 
 def test_not_saved_message_stays_when_findings_refresh_also_fails_offline(scripted, plan):
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{plan.code}/cluster/platform/")
+    sign_in(scripted, "alice@example.org", f"/plans/{plan.code}/cluster/platform/")
     scripted.context.set_offline(True)
     scripted.locator("button[name=stay]:not([aria-hidden])").click()
     message = scripted.locator("#connection")
@@ -214,8 +208,7 @@ def test_not_saved_message_stays_when_findings_refresh_also_fails_offline(script
 
 
 def test_save_succeeds_after_signing_in_again_in_other_tab(scripted, plan):
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{plan.code}/cluster/platform/")
+    sign_in(scripted, "alice@example.org", f"/plans/{plan.code}/cluster/platform/")
     scripted.fill("[name=cluster-name]", "CLUSTER01")
     other = scripted.context.new_page()
     other.goto("/plans/")
@@ -231,7 +224,7 @@ def test_save_succeeds_after_signing_in_again_in_other_tab(scripted, plan):
 
 
 def test_link_to_field_anchor_focuses_input(scripted, plan):
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
 
     scripted.goto(f"/plans/{plan.code}/cluster/platform/#div_id_cluster-name")
 
@@ -240,8 +233,7 @@ def test_link_to_field_anchor_focuses_input(scripted, plan):
 
 @in_both_modes
 def test_findings_panel_shows_form_or_link_for_accepting_finding_but_not_both(page, plan):
-    sign_in(page, "alice@example.org")
-    page.goto(f"/plans/{plan.code}/cluster/platform/")
+    sign_in(page, "alice@example.org", f"/plans/{plan.code}/cluster/platform/")
     panel = page.locator("#findings")
 
     forms = panel.locator(".accept:visible").count()
@@ -256,7 +248,7 @@ def test_findings_panel_shows_form_or_link_for_accepting_finding_but_not_both(pa
 
 @in_both_modes
 def test_link_to_folded_field_opens_its_group(page, plan):
-    sign_in(page, "alice@example.org")
+    add_session(page, "alice@example.org")
 
     page.goto(f"/plans/{plan.code}/servers/nodes/1/#div_id_item-processor_slat")
 

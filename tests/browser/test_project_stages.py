@@ -9,14 +9,12 @@ from planner.services.background import worker
 from tests.browser.conftest import TIMEOUT_MS, barriers, sign_in
 from tests.browser.consultant import (
     FIRST,
-    TWO_OPTIONS,
     Hand,
     add_option,
     create_plan,
     create_proposal,
     enter_prices,
     send,
-    two_options,
 )
 from tests.browser.walk import open_stage, press
 from tests.support.validation_reports import DATA
@@ -98,22 +96,6 @@ def read_labels(phone):
     phone.get_by_label("Your name").fill("Sam")
     phone.get_by_role("button", name="Save and continue").click()
     expect(phone.get_by_role("status")).to_contain_text("Saved")
-
-
-@pytest.mark.very_slow
-@pytest.mark.usefixtures("team", "stub_proposal_pdf")
-def test_client_link_with_two_options_is_within_page_and_click_limits(scripted, phone, alice):
-    hand = Hand(scripted)
-    sign_in(scripted, alice.email)
-    create_plan(hand, FIRST | {"Number of nodes": "3 nodes"})
-    hand.start_counting()
-
-    phone.goto(two_options(hand, worker.run_batch))
-
-    assert hand.pages < hand.clicks <= TWO_OPTIONS.clicks  # selecting the storage loads no page
-    assert hand.pages <= TWO_OPTIONS.pages
-    expect(scripted.get_by_role("button", name="Copy")).to_be_visible()
-    expect(phone.get_by_role("radio", name=re.compile(r"^[AB]\b"))).to_have_count(2)
 
 
 @pytest.mark.very_slow

@@ -9,7 +9,7 @@ from planner.models import ClientQuestion
 from planner.services.links import client_questions
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from tests.browser.conftest import sign_in, violations
+from tests.browser.conftest import add_session, violations
 from tests.browser.walk import press
 from tests.support.builders import example
 
@@ -20,7 +20,7 @@ def test_client_answers_entered_on_phone_are_applied_to_plan(scripted, browser, 
     page = scripted
     plan = example("half-done-2019")
     row = create_plan(team=team, plan=plan, by=alice)
-    sign_in(page, alice.email)
+    add_session(page, alice.email)
 
     page.goto(f"/plans/{row.code}/questions/")
     assert violations(page) == []

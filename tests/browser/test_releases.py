@@ -6,7 +6,7 @@ from planner.models import Membership, User
 from planner.services.approval import request_review
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
-from tests.browser.conftest import barriers, sign_in
+from tests.browser.conftest import add_session, barriers
 from tests.support.builders import example
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
@@ -29,7 +29,7 @@ def test_release_pages_have_no_accessibility_violations(scripted, team, alice, b
     start = f"/plans/{row.code}"
     pages = ["proposal/send/", "documents/release/1/", "releases/1/withdraw/", "history/document/"]
     scripted.set_viewport_size({"width": 390, "height": 800})
-    sign_in(scripted, alice.email)
+    add_session(scripted, alice.email)
 
     found = {}
     for address in (*(f"{start}/{each}" for each in pages), f"/verify/{release.code}/"):

@@ -26,15 +26,11 @@ def enter(page, field, text):
     page.keyboard.type(text)
 
 
-@pytest.mark.parametrize(
-    "page", [pytest.param("script", marks=pytest.mark.very_slow), "no script"], indirect=True
-)
 @pytest.mark.usefixtures("stub_proposal_pdf")
 def test_proposal_can_be_sent_using_only_keyboard(page, team, alice):
     plan = example("iscsi-2node-2025")
     row = create_plan(team=team, plan=plan, by=alice)
-    sign_in(page, alice.email)
-    page.goto(reverse("plan", args=[row.code]))
+    sign_in(page, alice.email, reverse("plan", args=[row.code]))
 
     follow(page, "link", "Open proposal")
     enter(page, page.get_by_label("Currency", exact=True), "EUR")

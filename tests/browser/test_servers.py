@@ -35,8 +35,7 @@ def upload(page, rows, hosts=2):
 
 def test_vm_export_yields_server_sizing_costs_and_migration_waves(page, alice, team):
     """The flow works with and without JavaScript, and each page fits a phone screen."""
-    sign_in(page, "alice@example.org")
-    page.goto("/plans/new/")
+    sign_in(page, "alice@example.org", "/plans/new/")
     page.get_by_role("link", name="Migrate from VMware").click()
     upload(page, [*(vm_row(f"web{index}") for index in range(20)), vm_row("erp", guest=OLD)])
     page.get_by_role("button", name="Import 21 VMs").click()
@@ -98,8 +97,7 @@ def test_805_row_export_becomes_proposal_within_eight_clicks(scripted, alice, te
         page.get_by_role("heading", name=answer).first.wait_for()
         steps.append((process_time() - began, answer))
 
-    sign_in(page, "alice@example.org")
-    page.goto("/plans/new/export/")
+    sign_in(page, "alice@example.org", "/plans/new/export/")
     page.fill("[name=client]", "Contoso")
     began = process_time()
     upload(page, large_environment(), hosts=34)

@@ -9,7 +9,7 @@ from planner.models import Comment, LibraryEntry
 from planner.services import comments
 from planner.services.plans.saving import create_plan
 from planner.services.teams import library
-from tests.browser.conftest import barriers, sign_in
+from tests.browser.conftest import add_session, barriers, sign_in
 from tests.support.builders import example
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
@@ -23,8 +23,7 @@ def row(team, alice):
 
 
 def test_comment_attaches_to_focused_field_and_notifies_mentioned_user(scripted, browser, row, bob):
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{row.code}/networks/networks/")
+    sign_in(scripted, "alice@example.org", f"/plans/{row.code}/networks/networks/")
     vlan = scripted.locator("[name=networks-0-vlan]")
     vlan.fill("77")
 
@@ -43,8 +42,7 @@ def test_comment_attaches_to_focused_field_and_notifies_mentioned_user(scripted,
     assert vlan.input_value() == "77"
 
     his = browser.new_context(base_url=scripted.url.partition("/plans/")[0]).new_page()
-    sign_in(his, "bob@example.org")
-    his.goto(f"/plans/{row.code}/comments/")
+    sign_in(his, "bob@example.org", f"/plans/{row.code}/comments/")
     his.get_by_role("button", name="Resolve").click()
     his.get_by_text("Resolved by Bob").wait_for()
     his.context.close()
@@ -74,7 +72,7 @@ def test_comment_and_library_pages_have_no_accessibility_violations(scripted, ro
     library.save_hardware_models(team=row.team, models=[model_of(PLAN.nodes[0])], by=alice)
     template = remove_client(PLAN)
     library.store_template(team=row.team, kind="plan", name="Three NICs", part=template, by=alice)
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
     team = f"/teams/{row.team_id}/library/"
     entry = LibraryEntry.objects.get(kind="server")
 

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 
 from planner.models import TeamBranding
 from planner.services.teams import teams
-from tests.browser.conftest import barriers, sign_in
+from tests.browser.conftest import add_session, barriers, sign_in
 from tests.browser.walk import press
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
@@ -21,8 +21,7 @@ def picture():
 
 
 def test_branding_form_saves_logo_and_suggested_accent_color(page, alice, team):
-    sign_in(page, "alice@example.org")
-    page.goto(f"/teams/{team.pk}/branding/")
+    sign_in(page, "alice@example.org", f"/teams/{team.pk}/branding/")
     page.get_by_label("Accent color").fill("#ff8800")
     press(page, page.get_by_role("button", name="Save", exact=True))
     page.get_by_label("Logo").set_input_files(picture())
@@ -36,7 +35,7 @@ def test_branding_form_saves_logo_and_suggested_accent_color(page, alice, team):
 
 def test_branding_pages_have_no_accessibility_violations(scripted, alice, team):
     teams.save_branding(team=team, name="Platform", accent="#1f4e79", logo=picture()["buffer"])
-    sign_in(scripted, "alice@example.org")
+    add_session(scripted, "alice@example.org")
 
     found = {}
     for address in (f"/teams/{team.pk}/branding/", f"/teams/{team.pk}/"):
@@ -48,8 +47,7 @@ def test_branding_pages_have_no_accessibility_violations(scripted, alice, team):
 
 def test_phone_reaches_team_pages_through_a_menu_and_keeps_save_in_view(scripted, alice, team):
     scripted.set_viewport_size({"width": 390, "height": 844})
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/teams/{team.pk}/")
+    sign_in(scripted, "alice@example.org", f"/teams/{team.pk}/")
 
     for title in ("Name and branding", "Team policy", "Standard texts"):
         scripted.get_by_role("button", name="Team pages").click()

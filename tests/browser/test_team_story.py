@@ -10,7 +10,7 @@ from planner.engine.documents.optional_chapters import CHAPTERS
 from planner.models import User
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
-from tests.browser.conftest import TIMEOUT_MS, sign_in
+from tests.browser.conftest import TIMEOUT_MS, add_session
 from tests.browser.walk import fill, open_link_form, press
 from tests.conftest import PASSWORD
 from tests.support.builders import example
@@ -161,7 +161,7 @@ def test_team_can_edit_approve_release_share_and_restore_plan(page, others, team
     plan = replace(plan, networks=(lan, replace(san, vlan=None), *others))
     row = create_plan(team=team, plan=plan, by=alice)
     team.plans.update(left_out=list(CHAPTERS))  # A short PDF is enough to verify and restore.
-    sign_in(page, alice.email)
+    add_session(page, alice.email)
 
     invite(page, team, newcomer)
     assert User.objects.get(email="carol@example.org").teams.get() == team

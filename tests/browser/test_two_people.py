@@ -40,8 +40,7 @@ def colleague(browser, live_server):
 def both(page, colleague, network, alice, bob):
     """Return signed-in pages for Alice and Bob, both showing the same network."""
     for each, who in ((page, alice), (colleague, bob)):
-        sign_in(each, who.email)
-        each.goto(network)
+        sign_in(each, who.email, network)
     return page, colleague
 
 
@@ -110,8 +109,7 @@ def test_conflict_chooser_gets_focus_and_is_accessible_on_phone(
     scripted, colleague, row, network, alice, bob
 ):
     for each, who in ((scripted, alice), (colleague, bob)):
-        sign_in(each, who.email)
-        each.goto(network)
+        sign_in(each, who.email, network)
     scripted.set_viewport_size({"width": 390, "height": 800})
     save(colleague, vlan=11)
     save(scripted, vlan=12)

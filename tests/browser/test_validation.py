@@ -28,8 +28,7 @@ def test_uploading_validation_report_lists_tests_with_worse_results_than_predict
 ):
     nodes = [a_node(f"Compute{number}", x64=True) for number in range(1, 5)]
     row = create_plan(team=team, plan=a_plan(*nodes, windows_server="2016"), by=alice)
-    sign_in(page, "alice@example.org")
-    page.goto(f"/plans/{row.code}/")
+    sign_in(page, "alice@example.org", f"/plans/{row.code}/")
     open_stage(page, "Build")
     press(page, page.locator("#stop-validation"))
     file = {"name": NAME, "mimeType": "text/html", "buffer": FAULTY}
@@ -46,8 +45,7 @@ def test_uploading_validation_report_lists_tests_with_worse_results_than_predict
 
 def test_report_comparison_has_no_accessibility_violations(scripted, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{row.code}/validation/")
+    sign_in(scripted, "alice@example.org", f"/plans/{row.code}/validation/")
     file = {"name": NAME, "mimeType": "text/html", "buffer": FAULTY}
     scripted.get_by_label("Test-Cluster report").set_input_files(file)
     press(scripted, scripted.get_by_role("button", name="Upload report"))

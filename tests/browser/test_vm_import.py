@@ -25,8 +25,7 @@ def read_export(page):
 
 def test_repeated_vm_import_keeps_manual_changes(page, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
-    sign_in(page, "alice@example.org")
-    page.goto(f"/plans/{row.code}/requirements/")
+    sign_in(page, "alice@example.org", f"/plans/{row.code}/requirements/")
 
     read_export(page)
     press(page, page.get_by_role("button", name="Import 2 VMs"))
@@ -49,8 +48,7 @@ def test_repeated_vm_import_keeps_manual_changes(page, team, alice):
 def test_vm_import_pages_are_accessible(scripted, team, alice):
     row = create_plan(team=team, plan=a_plan(), by=alice)
     scripted.emulate_media(color_scheme="dark")
-    sign_in(scripted, "alice@example.org")
-    scripted.goto(f"/plans/{row.code}/requirements/")
+    sign_in(scripted, "alice@example.org", f"/plans/{row.code}/requirements/")
 
     press(scripted, scripted.get_by_role("link", name="Import VMs"))
     assert violations(scripted) == []
@@ -66,8 +64,7 @@ def test_vm_import_pages_are_accessible(scripted, team, alice):
 def test_long_list_with_unknown_headers_is_imported(page, team, alice, monkeypatch):
     monkeypatch.setattr("planner.services.workload.vm_uploads.MAX_BYTES_AT_ONCE", 0)
     row = create_plan(team=team, plan=a_plan(), by=alice)
-    sign_in(page, "alice@example.org")
-    page.goto(f"/plans/{row.code}/requirements/import-vms/")
+    sign_in(page, "alice@example.org", f"/plans/{row.code}/requirements/import-vms/")
     has_script = page.evaluate("typeof htmx !== 'undefined'")
 
     def read_in_background(button):

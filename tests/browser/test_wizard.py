@@ -13,7 +13,14 @@ from planner.services.plans.stored_plan import snapshot
 from planner.web.parts.wizard_steps.steps import LAST, STEPS, WITH_QUESTIONS
 from tests.browser.conftest import barriers, find_message, sign_in
 from tests.browser.entering import open_step, with_script, without_script
-from tests.browser.walk import choose, download_button, go_to_step, next_button, press
+from tests.browser.walk import (
+    choose,
+    download_button,
+    go_to_next_step,
+    go_to_step,
+    next_button,
+    press,
+)
 from tests.support.builders import example
 from tests.web.design.pages import step_after
 
@@ -127,7 +134,7 @@ def test_dependent_questions_and_check_button_work_without_javascript(page, row)
     expect(drawing(page)).to_contain_text("Fibre Channel")
     assert PlanRow.objects.get().version == row.version
 
-    go_to_step(page, "Build plan")
+    go_to_next_step(page)
     assert len(snapshot(PlanRow.objects.get()).nodes[0].hbas) == 4
 
 
@@ -295,10 +302,7 @@ def test_steps_with_two_rooms_are_accessible_at_both_widths(page, row):
         page.wait_for_url(f"**/{step.slug}/")
         if step.slug == "nodes":
             page.get_by_text("I know the servers").click()
-        for width in (390, 1440):
-            page.set_viewport_size({"width": width, "height": 900})
-            assert not barriers(page)
-            assert page.evaluate("document.documentElement.scrollWidth") <= width
+        assert barriers(page, on_phone=True) == {}
         if step is not LAST:
             page.get_by_role("button", name="Next:").click()
 

@@ -9,7 +9,8 @@ from planner.engine.rules import Level, check
 from planner.models import Plan as PlanRow
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import sign_in
-from tests.browser.walk import change_rows, choose, go_to_step
+from tests.browser.walk import change_rows, choose, skip_to_step
+from tests.support.generated import select_cases
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 DEDICATED = {
@@ -17,9 +18,13 @@ DEDICATED = {
     "NIC2": ("Heartbeat", "Live migration"),
     "NIC3": ("iSCSI",),
 }
+VERSIONS = ["2008r2", "2025"]
+same_on_each_version = pytest.mark.parametrize(
+    "wizard", select_cases(VERSIONS, exhaustive_only=["2008r2"]), indirect=True
+)
 
 
-@pytest.fixture(params=["2008r2", "2025"])
+@pytest.fixture(params=VERSIONS)
 def wizard(request, scripted, alice, team):
     """Yield the wizard's first step with a version selected, and check that the plan keeps it."""
     sign_in(scripted, alice.email)
@@ -38,16 +43,16 @@ def shown_checks(page):
 
 def finish(page, heading):
     """Go on to the last step, and return the rules that find the plan blocked or unsupported."""
-    go_to_step(page, "Build plan")
+    skip_to_step(page, "Build plan")
     expect(page.get_by_role("heading", name=heading)).to_be_visible()
     grave = (Level.BLOCKER, Level.UNSUPPORTED)
     return {each.rule.id for each in check(saved_plan()).findings if each.level in grave}
 
 
 def test_three_dedicated_nics_with_iscsi_are_sound(wizard):
-    go_to_step(wizard, "Storage")
+    skip_to_step(wizard, "Storage")
     choose(wizard, "Storage type", "iSCSI")
-    go_to_step(wizard, "Networking")
+    skip_to_step(wizard, "Networking")
     wizard.get_by_label("Card 2 ports").fill("1")
     ports = wizard.get_by_role("table", name="What each port carries")
 
@@ -62,9 +67,9 @@ def test_three_dedicated_nics_with_iscsi_are_sound(wizard):
 
 
 def test_two_nics_with_fibre_channel_are_sound(wizard):
-    go_to_step(wizard, "Storage")
+    skip_to_step(wizard, "Storage")
     choose(wizard, "Storage type", "Fibre Channel")
-    go_to_step(wizard, "Networking")
+    skip_to_step(wizard, "Networking")
     change_rows(wizard, "Remove card 2")
 
     is_teamed = saved_plan().windows_server != "2008r2"
@@ -74,14 +79,15 @@ def test_two_nics_with_fibre_channel_are_sound(wizard):
     assert {(len(node.nics), len(node.hbas)) for node in plan.nodes} == {(2, 2)}
 
 
+@same_on_each_version
 def test_lab_with_two_nics_and_uncertified_hardware_is_flagged_but_acceptable(wizard):
     choose(wizard, "Environment", "Lab")
-    go_to_step(wizard, "Networking")
+    skip_to_step(wizard, "Networking")
     change_rows(wizard, "Remove card 2")
     shared = shown_checks(wizard).filter(has_text="iSCSI and heartbeats share a network or NIC")
     expect(shared).to_be_visible()
 
-    go_to_step(wizard, "Certification")
+    skip_to_step(wizard, "Certification")
     for status in wizard.get_by_role("radio", name="Not certified").all():
         status.check()
 
@@ -90,8 +96,9 @@ def test_lab_with_two_nics_and_uncertified_hardware_is_flagged_but_acceptable(wi
     assert check(saved_plan()).acceptable
 
 
+@same_on_each_version
 def test_uncertified_nic_in_certified_server_is_unsupported_in_production(wizard):
-    go_to_step(wizard, "Certification")
+    skip_to_step(wizard, "Certification")
     choose(wizard, "Server: certification", "Certified")
     choose(wizard, "Network adapter: certification", "Not certified")
 

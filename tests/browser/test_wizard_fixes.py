@@ -13,7 +13,7 @@ from planner.models import Plan as PlanRow
 from planner.services.plans.saving import create_plan
 from planner.services.plans.stored_plan import snapshot
 from tests.browser.conftest import barriers, sign_in
-from tests.browser.walk import change_rows, choose, download_button, go_to_step, press
+from tests.browser.walk import change_rows, choose, download_button, press, skip_to_step
 
 pytestmark = [pytest.mark.browser, pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
 MISTAKES = (
@@ -60,7 +60,7 @@ def test_each_mistake_is_corrected_on_its_own_step(page, alice, team, design, ve
     page.get_by_label("Windows Server version").select_option(version)
     choose(page, "Environment", "Lab" if is_lab else "Production")
 
-    go_to_step(page, "Nodes")
+    skip_to_step(page, "Nodes")
     choose(page, "Servers", "I know the servers")
     page.get_by_role("button", name="Add a different server").click()
     for number, vendor in ((2, "AMD"), (1, "Intel")):
@@ -70,9 +70,9 @@ def test_each_mistake_is_corrected_on_its_own_step(page, alice, team, design, ve
     use_intel = partial(page.get_by_label("Server 2 processor").fill, "Intel")
     correct(page, mixed_vendors, use_intel if is_lab else None)
 
-    go_to_step(page, "Storage")
+    skip_to_step(page, "Storage")
     choose(page, "Storage type", "iSCSI" if is_lab else design)
-    go_to_step(page, "Networking")
+    skip_to_step(page, "Networking")
     if design == "iSCSI":
         page.get_by_label("Card 2 ports", exact=True).fill("1")
     else:
@@ -84,13 +84,13 @@ def test_each_mistake_is_corrected_on_its_own_step(page, alice, team, design, ve
         is_converged = (design, version) == ("iSCSI", "2025")  # NIC1 also carries heartbeats.
         correct(page, "traffic.iscsi-with-heartbeat" if is_converged else shared_iscsi)
 
-    go_to_step(page, "Certification")
+    skip_to_step(page, "Certification")
     adapter = page.locator("[name=nic_1_status]")
     adapter.and_(page.get_by_label("Not certified")).check()
     certify = adapter.and_(page.get_by_label("Certified", exact=True)).check
     correct(page, uncertified, certify if is_lab else None)
 
-    go_to_step(page, "Build plan")
+    skip_to_step(page, "Build plan")
     plan = snapshot(PlanRow.objects.get())
     found = {finding.rule.id for finding in check(plan).findings if not finding.missing}
     assert {len(node.nics) for node in plan.nodes} == {3 if design == "iSCSI" else 2}

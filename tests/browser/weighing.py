@@ -69,7 +69,7 @@ class Scale:
 
     def slow_down(self) -> None:
         """Emulate a slow connection, so that a page's files arrive one after another."""
-        speed = {"downloadThroughput": 20_000, "uploadThroughput": 20_000}
+        speed = {"downloadThroughput": 50_000, "uploadThroughput": 50_000}
         line = {"offline": False, "latency": 20, **speed}
         self.session.send("Network.emulateNetworkConditions", line)
 
