@@ -2,6 +2,7 @@
 
 import io
 from dataclasses import replace
+from functools import cache
 
 import openpyxl
 import pytest
@@ -20,10 +21,15 @@ from planner.engine.importers.build_workbook.entered_values import (
     read_entered_values,
 )
 from planner.engine.importers.build_workbook.plan_fields import put_values
-from planner.engine.importers.build_workbook.upload import NotABuildWorkbookError, read_workbook
+from planner.engine.importers.build_workbook.upload import (
+    NotABuildWorkbookError,
+    read_workbook,
+    sheets_as_json,
+)
 from planner.engine.schema import Cable
 from tests.designs import DESIGNS
 from tests.designs.windows_2022 import switchless_2022
+from tests.importers.in_process import without_subprocess
 from tests.support.builders import a_nic, a_node, a_plan, an_hba, example
 
 pytestmark = pytest.mark.slow
@@ -34,16 +40,26 @@ def plan():
     return example("half-done-2019")
 
 
+def read_here(data):
+    with without_subprocess(sheets_as_json):
+        return read_workbook(data)
+
+
+@cache
+def exported(plan, revision):
+    return register_workbook(plan, "2026-12-23", revision)
+
+
 def edited(plan, change, revision=3):
     """Export the plan's build workbook, edit it, and return its sheets as the importer reads them.
 
     ``change`` is a function that edits the openpyxl workbook in place.
     """
-    book = openpyxl.load_workbook(io.BytesIO(register_workbook(plan, "2026-12-23", revision)))
+    book = openpyxl.load_workbook(io.BytesIO(exported(plan, revision)))
     change(book)
     data = io.BytesIO()
     book.save(data)
-    return read_workbook(data.getvalue())
+    return read_here(data.getvalue())
 
 
 def cell(sheet, row, header):
@@ -79,7 +95,7 @@ def changed(before, after):
 def test_importing_unchanged_workbook_changes_nothing(name):
     plan = example(name)
 
-    assert filled(plan, read_workbook(register_workbook(plan, "2026-12-23"))) == (plan, ())
+    assert filled(plan, read_here(register_workbook(plan, "2026-12-23"))) == (plan, ())
 
 
 def test_nic_and_hba_with_same_name_keep_own_values():
@@ -88,7 +104,7 @@ def test_nic_and_hba_with_same_name_keep_own_values():
     hba = replace(node.hbas[0], name=node.nics[0].name)
     plan = replace(plan, nodes=(replace(node, hbas=(hba, *node.hbas[1:])), *plan.nodes[1:]))
 
-    assert filled(plan, read_workbook(register_workbook(plan, "2026-12-23"))) == (plan, ())
+    assert filled(plan, read_here(register_workbook(plan, "2026-12-23"))) == (plan, ())
 
 
 def test_values_entered_in_workbook_are_imported_into_plan(plan):
@@ -255,7 +271,7 @@ def test_entered_cable_label_is_imported_even_if_suggested_label_changed_since_e
 def test_cable_labels_generated_from_custom_pattern_are_not_imported_as_changes():
     plan = example("iscsi-2node-2025")
     data = register_workbook(plan, "2026-12-23", labels="{device}-{port}")
-    sheets = read_workbook(data)
+    sheets = read_here(data)
     now, before = editable_registers(plan), editable_registers(plan, read_label_pattern(sheets))
 
     assert read_entered_values(plan, now, sheets, before).values == ()
@@ -400,7 +416,7 @@ def test_file_that_is_not_build_workbook_is_rejected_with_hint():
     ):
         read_workbook(b"Node;Serial number")
     with pytest.raises(NotABuildWorkbookError) as refused:
-        filled(plan, read_workbook(data.getvalue()))
+        filled(plan, read_here(data.getvalue()))
     assert str(refused.value) == NO_MATCHING_SHEET
 
 

@@ -11,6 +11,7 @@ from planner.engine import sandbox
 from planner.engine.core.branding import LOGO_MAX_BYTES
 from planner.engine.importers import logo
 from planner.engine.importers.logo import NotALogoError, logo_from_image
+from tests.importers.in_process import without_subprocess
 
 pytestmark = pytest.mark.slow
 
@@ -29,6 +30,12 @@ def plain(size=(20, 10), mode="RGB", colour=RED):
 
 def read(png):
     return Image.open(io.BytesIO(png), formats=["PNG"])
+
+
+def converted(data):
+    """Convert a logo in this process, for tests that depend on none of the sandbox's limits."""
+    with without_subprocess(logo.convert_logo):
+        return logo_from_image(data)
 
 
 def head_of(width, height):
@@ -59,7 +66,7 @@ def head_of(width, height):
     ids=["png", "jpeg", "webp", "cmyk", "alpha", "grey and alpha", "black and white", "16 bits"],
 )
 def test_png_jpeg_and_webp_are_converted_to_png(data, mode, colour):
-    png = read(logo_from_image(data))
+    png = read(converted(data))
 
     assert (png.format, png.mode, png.size, png.getpixel((0, 0))) == ("PNG", mode, (20, 10), colour)
 
@@ -76,7 +83,7 @@ def test_png_jpeg_and_webp_are_converted_to_png(data, mode, colour):
     ids=str,
 )
 def test_large_image_is_scaled_down_proportionally(size, expected):
-    assert read(logo_from_image(saved(plain(size)))).size == expected
+    assert read(converted(saved(plain(size)))).size == expected
 
 
 def test_metadata_and_trailing_bytes_are_stripped():
@@ -104,7 +111,7 @@ def test_image_is_rotated_according_to_exif_orientation():
     exif = Image.Exif()
     exif[0x0112] = 6
 
-    png = logo_from_image(saved(plain((40, 10)), "JPEG", exif=exif))
+    png = converted(saved(plain((40, 10)), "JPEG", exif=exif))
 
     assert read(png).size == (10, 40)
 
@@ -116,7 +123,7 @@ def test_animated_image_is_reduced_to_first_frame(kind):
         plain(), kind, save_all=True, append_images=[plain(colour=BLUE)], duration=99, **options
     )
 
-    png = read(logo_from_image(data))
+    png = read(converted(data))
 
     assert (png.getpixel((0, 0)), getattr(png, "n_frames", 1)) == (RED, 1)
 

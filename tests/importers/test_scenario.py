@@ -54,6 +54,7 @@ def test_quick_start_from_a_vmware_export_stays_a_migration_when_answers_change(
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("cluster_reports_here")
 def test_cluster_report_creates_an_existing_cluster_but_leaves_a_planned_one_alone():
     planned = example("iscsi-2node-2025")
     report = report_bytes(planned)

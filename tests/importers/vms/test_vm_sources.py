@@ -13,7 +13,6 @@ from planner.engine.core.editing.plan_templates import for_other_clients, item_t
 from planner.engine.core.paths import change_part
 from planner.engine.core.running.kept_hosts import existing_hosts
 from planner.engine.designer.design import design
-from planner.engine.importers.vms.files import read_inventory
 from planner.engine.importers.vms.inventory import (
     Inventory,
     SourceDisk,
@@ -27,6 +26,7 @@ from planner.engine.importers.vms.selection import ImportChoices
 from planner.engine.schema import MigrationChoices, OldHost, Processor, VmSource
 from planner.engine.vmware.existing_vms import without_other_vms
 from planner.engine.vmware.split_migration import with_share_of_migration
+from tests.importers.vms.reading import read
 from tests.support.builders import a_plan, a_vm
 from tests.support.kept_hosts import one_kept_host
 from tests.support.workbooks import workbook
@@ -91,7 +91,7 @@ def test_import_stores_the_source_and_the_hosts_of_its_cluster():
     ],
 )
 def test_each_kind_of_export_names_the_host(export):
-    inventory = read_inventory(export if isinstance(export, bytes) else workbook({"vInfo": export}))
+    inventory = read(export if isinstance(export, bytes) else workbook({"vInfo": export}))
 
     plan = merge_inventory(a_plan(), inventory, ImportChoices()).plan
 
@@ -99,7 +99,7 @@ def test_each_kind_of_export_names_the_host(export):
 
 
 def test_guest_host_names_are_no_old_hosts_but_the_vms_still_move():
-    inventory = read_inventory(b"VM Name,vCPUs,Hostname\nMail,2,srv1\nFiles,2,srv2\n")
+    inventory = read(b"VM Name,vCPUs,Hostname\nMail,2,srv1\nFiles,2,srv2\n")
 
     plan = merge_inventory(a_plan(), inventory, ImportChoices()).plan
 
