@@ -5,6 +5,7 @@ The test prices are formulas based on memory, cores, storage sizes and Windows e
 """
 
 from dataclasses import replace
+from functools import cache
 
 from hypothesis import strategies as st
 
@@ -101,13 +102,16 @@ def switch(kind, model):
     return 300_007 + (70_001 if kind == "fibre_channel" else 0) + 13 * len(model or "")
 
 
+@cache
 def license_packs(plan):
     """Return the price in cents of the plan's Windows Server licenses, or ``None`` if unknown.
 
     The version and number of licenses for each node come from the production functions.
     """
     need = {}
-    minimum, maximum = (licenses(each, tolerated(plan)).nodes for each in (plan, with_guest(plan)))
+    minimum = maximum = licenses(plan, tolerated(plan)).nodes
+    if not all(vm.guest_os for vm in plan.vms):
+        maximum = licenses(with_guest(plan), tolerated(plan)).nodes
     for node, each, high in zip(plan.nodes, minimum, maximum, strict=True):
         version, edition = license_version(plan, node), license_edition(plan, node)
         smaller = "enterprise" if version == "2008r2" else "standard"

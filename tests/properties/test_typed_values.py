@@ -1,5 +1,6 @@
 """A typed value and the same suggested value give the same plan, whatever was designed before."""
 
+import json
 import subprocess
 import sys
 from dataclasses import fields, is_dataclass, replace
@@ -18,12 +19,10 @@ from tests.support.clusters import any_cluster, for_any_cluster, seeded
 TYPED_PER_CLUSTER = 4
 PARTS_OF_SERVERS = ("drives", "drive_media", "hba_ports", "hba_cards")
 DESIGN_IN_ORDER = """
-import sys
+import json, sys
 from planner.engine import plan_json
 from tests.support.clusters import any_cluster
-plans = {seed: any_cluster(int(seed)) for seed in sys.argv[1:]}
-for seed in sorted(plans):
-    print(plan_json.dumps(plans[seed]))
+print(json.dumps({seed: plan_json.dumps(any_cluster(int(seed))) for seed in sys.argv[1:]}))
 """
 
 
@@ -102,8 +101,10 @@ def test_whole_numbers_give_the_same_findings_as_decimal_ones(seed):
 
 @pytest.mark.very_slow
 def test_design_does_not_depend_on_what_the_process_designed_before():
-    def designed(seeds):
-        command = [sys.executable, "-c", DESIGN_IN_ORDER, *map(str, seeds)]
-        return subprocess.check_output(command, cwd=Path(__file__).parents[2])
+    seeds = range(30)
+    here = {str(seed): plan_json.dumps(any_cluster(seed)) for seed in seeds}
 
-    assert designed(range(30)) == designed(reversed(range(30)))
+    command = [sys.executable, "-c", DESIGN_IN_ORDER, *map(str, reversed(seeds))]
+    in_new_process = subprocess.check_output(command, cwd=Path(__file__).parents[2])
+
+    assert json.loads(in_new_process) == here

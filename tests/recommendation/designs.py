@@ -3,9 +3,9 @@
 import json
 from pathlib import Path
 
-from planner.engine.designer.quick_start import quick_start
 from planner.engine.recommendation.goals import Goals
 from planner.engine.rules import check
+from tests.support.designed_plans import design_once
 
 USUAL_GOALS = Goals()
 DRAWN = Path(__file__).parents[1] / "designer" / "designs" / "1-unlike-servers.json"
@@ -13,11 +13,15 @@ DRAWN = Path(__file__).parents[1] / "designer" / "designs" / "1-unlike-servers.j
 
 def drawn_design(**changed):
     """Return two unlike servers with one switch, and with both storage ports on one card."""
-    return quick_start(json.loads(DRAWN.read_text()) | changed)
+    return design_once(json.loads(DRAWN.read_text()) | changed)
 
 
 def faults(plan, goals=USUAL_GOALS):
-    return {(e.rule.id, e.subject, e.level) for e in check(plan).findings if goals.include(plan, e)}
+    return faults_among(check(plan).findings, plan, goals)
+
+
+def faults_among(findings, plan, goals=USUAL_GOALS):
+    return {(e.rule.id, e.subject, e.level) for e in findings if goals.include(plan, e)}
 
 
 ENTERED = {"growth": 10, "vcpus_per_core": 4}  # As guesses, these would cause no shortage.
@@ -33,7 +37,7 @@ def client_cluster(**changed):
         "storage": "iSCSI, 30 TB, 2 controllers",
         "cards": {"Slot 1": "2 x 25", "Slot 2": "2 x 25"},
     }
-    return quick_start({name: value for name, value in (answers | changed).items() if value})
+    return design_once({name: value for name, value in (answers | changed).items() if value})
 
 
 def keys(advice):

@@ -11,7 +11,7 @@ from planner.engine.recommendation.goals import goals_for
 from planner.engine.recommendation.remedies import CHANGE_KEYS
 from planner.engine.recommendation.trial import REPLACEMENTS, UPGRADES
 from planner.engine.rules import Level, check
-from tests.recommendation.designs import faults
+from tests.recommendation.designs import faults_among
 
 
 def certified_models(plan):
@@ -20,29 +20,35 @@ def certified_models(plan):
     return {part.model for part in checked_parts if part.certification.status == "certified"}
 
 
-def open_rules(plan):
-    findings = check(plan).for_stage("proposal").findings
+def open_rules(report):
+    findings = report.for_stage("proposal").findings
     return {finding.rule.id for finding in findings if finding.missing}
 
 
 def assert_keeps_promises(plan):
     found = recommend(plan)
     new = plan_json.loads(plan_json.dumps(found.plan))
-    goals = goals_for(check(plan), plan.declined_changes)
-    before, after = faults(plan, goals), faults(new, goals)
+    old_report, new_report = check(plan), check(new)
+    goals = goals_for(old_report, plan.declined_changes)
+    before = faults_among(old_report.findings, plan, goals)
+    after = faults_among(new_report.findings, new, goals)
+    open_anyway = open_rules(old_report) | open_rules(new_report)
     keys = {each.key for each in found.changes}
 
     assert after <= before
     assert keys <= set(CHANGE_KEYS)
-    assert bool(found.remaining) == any(level is not Level.ADVICE for _, _, level in faults(new))
+    levels = {level for _, _, level in faults_among(new_report.findings, new)}
+    assert bool(found.remaining) == bool(levels - {Level.ADVICE})
     for change in found.changes:
         claimed = {(each.rule.id, each.subject, each.level) for each in change.resolves}
         assert claimed
         assert claimed <= before - after
         without = found.select(keys - {change.key}).plan
+        report = check(without)
+        unresolved = faults_among(report.findings, without, goals) - after
         # Without the change, a fault may also turn into a question about an assumed limit.
-        newly_open = open_rules(without) - open_rules(plan) - open_rules(new)
-        assert faults(without, goals) - after or newly_open & {rule for rule, _, _ in before}
+        newly_open = open_rules(report) - open_anyway
+        assert unresolved or newly_open & {rule for rule, _, _ in before}
     assert [(e.name, e.count, e.vcpus, e.memory_gib) for e in new.vms] == [
         (e.name, e.count, e.vcpus, e.memory_gib) for e in plan.vms
     ]

@@ -1,11 +1,11 @@
 """Running clusters with guesses, slow links or faults to recommend changes for."""
 
-import clusterwright
 from planner.engine.core.paths import with_value
 from planner.engine.documents.html import document_html
 from planner.engine.documents.proposal.preparation import document, prepare
 from tests.change_plan.storage_changes import two_csvs
 from tests.recommendation.designs import client_cluster
+from tests.support.designed_plans import design_once
 from tests.support.guessed_jobs import INFO
 from tests.support.offers import offer_for
 
@@ -15,9 +15,7 @@ GIGABIT = {"Slot 1": "2 x 1", "Slot 2": "2 x 1"}
 
 def running(server, vms, nodes=2, **answers):
     described = {"scenario": "existing_cluster", "windows_server": "2022", "witness": "disk"}
-    return clusterwright.quick_start(
-        described | {"nodes": nodes, "server": server, "vms": vms} | answers
-    )
+    return design_once(described | {"nodes": nodes, "server": server, "vms": vms} | answers)
 
 
 def printed(plan, **values):

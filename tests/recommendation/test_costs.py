@@ -1,5 +1,6 @@
 """The advice is the cheapest whole solution."""
 
+import heapq
 import random
 from dataclasses import replace
 from itertools import product
@@ -32,17 +33,28 @@ def overloaded_cluster(seed):
     return quick_start(answers | ENTERED | ({"scenario": "existing_cluster"} if seed % 2 else {}))
 
 
-def all_enlargements(plan):
-    """Yield every cluster of equal nodes with standard sizes, and with up to six more nodes."""
+def enlargements_by_cost(plan):
+    """Return all clusters of equal nodes with standard sizes and up to six more nodes.
+
+    The cheapest comes first. Another node always costs more, so a cluster is priced only after the
+    one with a node fewer was rejected.
+    """
     node = plan.nodes[0]
     fewest_cores = node.processor.cores_per_socket
     most_cores = 2 * fewest_cores if plan.is_existing else CORES_PER_SOCKET[-1]
-    for added in range(7):
-        grown = with_node_count(plan, len(plan.nodes) + added, ())
-        for cores, memory_gib in product(CORES_PER_SOCKET, MEMORY_GIB):
-            if fewest_cores <= cores <= most_cores and node.memory_gib <= memory_gib <= 1536:
-                sized = with_value(grown, "nodes/*/memory_gib", memory_gib)
-                yield with_value(sized, "nodes/*/processor/cores_per_socket", cores)
+    grown = [with_node_count(plan, len(plan.nodes) + added, ()) for added in range(7)]
+
+    def of_size(cores, memory_gib):
+        for cluster in grown:
+            sized = with_value(cluster, "nodes/*/memory_gib", memory_gib)
+            yield with_value(sized, "nodes/*/processor/cores_per_socket", cores)
+
+    series = [
+        of_size(cores, memory_gib)
+        for cores, memory_gib in product(CORES_PER_SOCKET, MEMORY_GIB)
+        if fewest_cores <= cores <= most_cores and node.memory_gib <= memory_gib <= 1536
+    ]
+    return heapq.merge(*series, key=cost)
 
 
 def lacks_capacity(plan):
@@ -55,9 +67,7 @@ def lacks_capacity(plan):
 def test_advice_costs_little_more_than_the_best_of_an_exhaustive_search(seed):
     plan = overloaded_cluster(seed)
     start = start_change(plan) if plan.is_existing else plan
-    best = next(
-        other for other in sorted(all_enlargements(start), key=cost) if not lacks_capacity(other)
-    )
+    best = next(other for other in enlargements_by_cost(start) if not lacks_capacity(other))
 
     advised = recommend(plan).plan
 

@@ -257,17 +257,26 @@ def test_rule_pack_hash_fails_if_a_folder_is_missing(tmp_path):
         _digest(tmp_path)
 
 
+@pytest.fixture(scope="module")
+def pack_copy(tmp_path_factory):
+    root = tmp_path_factory.mktemp("pack")
+    for folder in PACK_FOLDERS:
+        shutil.copytree(ROOT / folder, root / folder, ignore=shutil.ignore_patterns("__pycache__"))
+    return root
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("folder", PACK_FOLDERS)
-def test_editing_file_in_any_rule_pack_folder_changes_rule_pack_hash(folder, tmp_path):
-    for each in PACK_FOLDERS:
-        shutil.copytree(ROOT / each, tmp_path / "one" / each)
-    shutil.copytree(tmp_path / "one", tmp_path / "other")
-    changed = source_files(tmp_path / "other" / folder)[0]
-    changed.write_text(changed.read_text() + "\n")
+def test_editing_file_in_any_rule_pack_folder_changes_rule_pack_hash(folder, pack_copy):
+    changed = source_files(pack_copy / folder)[0]
+    content = changed.read_bytes()
 
-    assert _digest(tmp_path / "one") == _digest()
-    assert _digest(tmp_path / "other") != _digest()
+    changed.write_bytes(content + b"\n")
+    digest = _digest.__wrapped__(pack_copy)  # without the cache
+    changed.write_bytes(content)
+
+    assert digest != _digest()
+    assert _digest.__wrapped__(pack_copy) == _digest()
 
 
 def test_every_rule_module_is_registered_in_catalog():

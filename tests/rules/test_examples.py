@@ -55,33 +55,46 @@ def checked(rule, plan):
     return found - {None} or {"passed"}
 
 
+def failing_plan(example, version):
+    return example.plan(example.unknown if example.fails is None else example.fails, version)
+
+
+def wrong_outcomes(rule, example, version, failing):
+    """Return what is wrong with the outcomes for the passing plan and the ``failing`` one."""
+    outcomes = checked(rule, example.plan(example.passes, version)), checked(rule, failing)
+    # That no fault was recorded does not prove that a part works.
+    without_problem = "not applicable" if rule.id.startswith("health.") else "passed"
+    expected = "unknown" if example.fails is None else rule.level_for(version)
+    return [] if outcomes == ({without_problem}, {expected}) else [(version, *outcomes)]
+
+
+def wrong_messages(rule, example, failing):
+    if example.fails is None:
+        return []
+    found = rule.check(failing)
+    told = [f"{each.subject}: {each.message}" for each in found if isinstance(each, Problem)]
+    return [] if told == list(example.finds) else [told]
+
+
 @pytest.mark.parametrize("module", MODULES)
-def test_rule_accepts_passing_example_and_flags_failing_one_in_each_listed_windows_version(module):
+def test_rule_accepts_passing_example_and_flags_failing_one_with_its_documented_messages(module):
     def wrong(rule, example):
-        only_asks = example.fails is None
-        edits = example.unknown if only_asks else example.fails
-        for version in example.versions:
-            passing = checked(rule, example.plan(example.passes, version))
-            failing = checked(rule, example.plan(edits, version))
-            expected = "unknown" if only_asks else rule.level_for(version)
-            # That no fault was recorded does not prove that a part works.
-            without_problem = "not applicable" if module == "health" else "passed"
-            if (passing, failing) != ({without_problem}, {expected}):
-                yield version, passing, failing
-
-    assert wrong_examples(module, lambda *each: list(wrong(*each))) == {}
-
-
-@pytest.mark.parametrize("module", MODULES)
-def test_failing_rule_examples_produce_their_documented_messages(module):
-    def wrong(rule, example):
-        if example.fails is None:
-            return []
-        found = rule.check(example.plan(example.fails, example.versions[-1]))
-        told = [f"{each.subject}: {each.message}" for each in found if isinstance(each, Problem)]
-        return [] if told == list(example.finds) else told
+        version = example.versions[-1]
+        failing = failing_plan(example, version)
+        outcomes = wrong_outcomes(rule, example, version, failing)
+        return outcomes + wrong_messages(rule, example, failing)
 
     assert wrong_examples(module, wrong) == {}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("module", MODULES)
+def test_rule_accepts_passing_example_and_flags_failing_one_in_earlier_windows_versions(module):
+    def wrong(rule, example):
+        for version in example.versions[:-1]:
+            yield from wrong_outcomes(rule, example, version, failing_plan(example, version))
+
+    assert wrong_examples(module, lambda *each: list(wrong(*each))) == {}
 
 
 def inapplicable_plan(example):

@@ -22,6 +22,8 @@ from planner.engine.schema.field_info import field_infos
 ROOT = Path(__file__).resolve().parents[2]
 ALWAYS_WRITTEN = ROOT / "tests" / "data" / "fields-always-written.json"
 FIELD_KEY = re.compile(r"([A-Z][a-z]\w*)\.([a-z_0-9]+|\*)")
+# Parsing a file takes much longer than this search.
+MAY_NAME_FIELD = re.compile(rf"""{FIELD_KEY.pattern}["']|(label|choices|field_info)\(\s*["']""")
 FILE_ENDINGS = {"ps1", "psd1", "psm1", "txt", "xml", "htm"}
 
 
@@ -64,6 +66,8 @@ def find_field_keys(path):
     if path.suffix == ".toml":
         lines = re.findall(r'^fields = ("""[^"]*|"[^"]*)', text, re.MULTILINE)
         yield from FIELD_KEY.findall(" ".join(lines))
+        return
+    if not MAY_NAME_FIELD.search(text):
         return
     for node in ast.walk(ast.parse(text)):
         match node:

@@ -12,8 +12,8 @@ from random import Random
 import pytest
 
 from planner.engine.designer.questions.question import AnswersError
-from planner.engine.designer.quick_start import quick_start
-from tests.support.generated import count_cases
+from tests.support.designed_plans import design_once
+from tests.support.generated import EXHAUSTIVE, count_cases
 
 EVERYDAY_CLUSTERS = 3
 SHARE_IN_TWO_ROOMS = 0.25
@@ -94,12 +94,13 @@ WEAKNESSES = {
 }
 
 
-def for_any_cluster(exhaustive, everyday=EVERYDAY_CLUSTERS, sample=None):
+def for_any_cluster(exhaustive, everyday=EVERYDAY_CLUSTERS, sample=None, only=()):
     """Return a decorator that runs a test once for each ``seed`` of a fixed series.
 
     ``count_cases`` decides how many of the ``exhaustive`` seeds run. All but a few are slow tests.
+    Instead of a ``sample`` size, ``only`` can name the seeds for a run that is not exhaustive.
     """
-    seeds = range(count_cases(exhaustive, sample))
+    seeds = only if only and not EXHAUSTIVE else range(count_cases(exhaustive, sample))
     if chosen := os.environ.get("TEST_CLUSTERS"):
         first, _, last = chosen.partition("-")
         seeds = range(int(first), int(last or first) + 1)
@@ -112,7 +113,7 @@ def for_any_cluster(exhaustive, everyday=EVERYDAY_CLUSTERS, sample=None):
 
 def any_cluster(seed, **fixed):
     """Return the plan for a seed. ``fixed`` holds answers that replace the generated ones."""
-    return quick_start(any_answers(seed, **fixed))
+    return design_once(any_answers(seed, **fixed))
 
 
 @lru_cache(maxsize=1024)
@@ -126,7 +127,7 @@ def any_answers(seed, **fixed):
     for _ in range(MAX_ATTEMPTS):
         answers = _draw_answers(random, storage, is_weak=is_weak) | fixed
         try:
-            quick_start(answers)
+            design_once(answers)
         except AnswersError as error:
             refusals.append(error.message)
         else:
@@ -143,7 +144,7 @@ def _in_two_rooms(seed, answers, *, is_weak):
     if is_weak:
         rooms |= _draw_some(random, ROOM_WEAKNESSES)
     try:
-        quick_start(answers | rooms)
+        design_once(answers | rooms)
     except AnswersError:  # This storage cannot span two rooms.
         return answers
     return answers | rooms

@@ -1,6 +1,6 @@
 """A running cluster with three weaknesses: one switch, one card for the VMs, and a small node."""
 
-import clusterwright
+from tests.support.designed_plans import design_once
 
 ANSWERS = {
     "client": "Harbor Dental",
@@ -36,4 +36,4 @@ ANSWERS = {
 def running_cluster(**answers):
     """Return the cluster with some answers replaced. None leaves a question unanswered."""
     given = {name: value for name, value in (ANSWERS | answers).items() if value is not None}
-    return clusterwright.quick_start(given)
+    return design_once(given)

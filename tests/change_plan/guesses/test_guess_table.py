@@ -137,9 +137,14 @@ def case(name):
 
 
 @cache
+def planned(today, work):
+    return work(today)
+
+
+@cache
 def outcome(today, work):
     try:
-        plan = work(today)
+        plan = planned(today, work)
     except ChangeError as error:
         return str(error)
     change = change_plan(plan).without_full_validation
@@ -152,7 +157,8 @@ def outcome(today, work):
 
 def missing_guesses(today, work, only=None):
     """Return the fields that change the outcome, but are neither printed nor excepted."""
-    printed = [path for guess in open_guesses(replace(work(today))) for path in guess.fact.paths]
+    plan = replace(planned(today, work))
+    printed = [path for guess in open_guesses(plan) for path in guess.fact.paths]
     missing = []
     for pattern in (*(assumption.field for assumption in today.assumed), *SURPRISES):
         if pattern in printed or pattern in EXCEPTED or (only and pattern not in only):
