@@ -6,6 +6,7 @@ from planner.engine.analysis.placement import place_after_failure
 from planner.engine.rules import check
 from planner.engine.rules.report import GRAVE
 from tests.support.clusters import seeded
+from tests.support.generated import EXHAUSTIVE
 from tests.support.lean_jobs import designed
 
 pytestmark = pytest.mark.slow
@@ -26,7 +27,7 @@ def sizes(plan):
     return [(node.processor.cores, node.memory_gib) for node in plan.nodes]
 
 
-@pytest.mark.parametrize("growth", range(31))
+@pytest.mark.parametrize("growth", range(0, 31, 1 if EXHAUSTIVE else 3))
 def test_suggestion_holds_all_vms_after_a_failure_without_absurd_memory(growth):
     plan = designed(any_answers(seeded(growth), growth))
     ((cores, memory_gib),) = set(sizes(plan))

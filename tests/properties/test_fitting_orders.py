@@ -8,7 +8,6 @@ from planner.engine.core.running.ownership import is_owned, with_ownership
 from planner.engine.designer.changes.change_request import ChangeRequest
 from planner.engine.designer.changes.planned_changes import ChangeError
 from planner.engine.designer.questions.question import AnswersError
-from planner.engine.designer.quick_start import quick_start
 from planner.engine.offers.adapter_materials import UNUSED
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.pieces import pieces
@@ -20,6 +19,7 @@ from planner.engine.rules.problems import problems
 from planner.engine.rules.report import FAULTS
 from planner.web.design.review.hardware_changes import describe_hardware, describe_licenses
 from tests.support.clusters import any_answers, any_cluster, for_any_cluster, seeded
+from tests.support.designed_plans import design_once
 from tests.support.order_fit import misfits, unused_cards
 
 UNEVEN_CARDS = (
@@ -31,6 +31,10 @@ UNEVEN_CARDS = (
     ("1 x 10", "1 x 10", "1 x 1"),
 )
 REQUESTS = ({"servers"}, {"switches"}, {"servers", "switches"}, {"servers", "switches", "array"})
+# These seeds run all the code that the first 60 do.
+VARIED_SEEDS = (
+    0, 2, 3, 4, 5, 8, 9, 17, 18, 20, 21, 22, 26, 28, 29, 33, 34, 37, 41, 43, 46, 55, 56, 59,
+)  # fmt: skip
 
 
 def with_uneven_cards(seed):
@@ -39,16 +43,16 @@ def with_uneven_cards(seed):
     answers = {key: value for key, value in any_answers(seed).items() if key != "ports"}
     by_slot = {f"Slot {slot}": card for slot, card in enumerate(cards, start=1)}
     try:
-        return quick_start(answers | {"cards": by_slot})
+        return design_once(answers | {"cards": by_slot})
     except AnswersError:
-        return quick_start(answers)
+        return design_once(answers)
 
 
 def as_change(seed):
     answers = {key: value for key, value in any_answers(seed).items() if key != "owned"}
     request = ChangeRequest(frozenset(seeded(f"request {seed}").choice(REQUESTS)))
     try:
-        return design_request(quick_start(answers | {"scenario": "existing_cluster"}), request)
+        return design_request(design_once(answers | {"scenario": "existing_cluster"}), request)
     except AnswersError, ChangeError:
         return None
 
@@ -68,7 +72,7 @@ def assert_cards_are_ordered_as_designed(plan):
     assert ordered == designed
 
 
-@for_any_cluster(300, sample=60)
+@for_any_cluster(300, only=VARIED_SEEDS)
 def test_every_cable_has_a_port_and_every_card_a_use(seed):
     suggested, change = with_uneven_cards(seed), as_change(seed)
 

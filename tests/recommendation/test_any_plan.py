@@ -28,6 +28,21 @@ AMOUNTS = {
     "space": lambda node: sum(row.count for row in node.drives if row.role != "cache"),
 }
 EXAMPLES = ("article-2nic-lab", "article-3nic-iscsi", "article-fc", "half-done-2019")
+# The other designs take the recommendation through all the code that these do.
+SIMILAR_DESIGNS = {
+    "blades_2012r2",
+    "branch_office",
+    "converged_2012r2",
+    "direct_fibre_2022",
+    "eight_nodes_2012",
+    "fibre_channel_2016",
+    "file_server_2016",
+    "pool_and_san_2025",
+    "roce_on_three_nodes_2022",
+    "set_with_iscsi",
+    "switchless_2022",
+    "vendor_team_2008r2",
+}
 
 
 def installed(plan, key):
@@ -69,7 +84,7 @@ def test_changes_to_an_example_are_sufficient_harmless_and_all_needed(name):
     assert_keeps_promises(example(name))
 
 
-@pytest.mark.parametrize("name", DESIGNS)
+@pytest.mark.parametrize("name", select_cases(DESIGNS, exhaustive_only=SIMILAR_DESIGNS))
 def test_handmade_design_with_one_card_and_little_memory_keeps_the_promises(name):
     plan = DESIGNS[name]()
     nodes = (

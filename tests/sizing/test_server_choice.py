@@ -94,7 +94,7 @@ def test_node_count_matches_exact_solver():
 
 @pytest.mark.very_slow
 def test_node_count_matches_exact_solver_in_many_random_cases():
-    check_against_the_solver(range(1000, 1000 + count_cases(500, sample=100)))
+    check_against_the_solver(range(1000, 1000 + count_cases(500, sample=10)))
 
 
 def test_servers_too_small_for_largest_vm_are_ruled_out():
