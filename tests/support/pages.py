@@ -3,9 +3,20 @@
 import re
 from html.parser import HTMLParser
 
-from lxml import html
+from lxml import etree, html
 
 from planner.web.parts.grid.sections import BY_SLUG
+
+# Parsing only these parts of a page is several times faster. Comments and scripts are among them,
+# so that the parser still ignores any tags inside them.
+_FORM_MARKUP = re.compile(
+    r"""<(?:
+        /?(?:form|input|select|option|button)\b(?:[^>"']+|"[^"]*"|'[^']*')*+>
+        | (textarea|script|style)\b.*?</\1\s*>
+        | !--.*?-->
+    )""",
+    re.DOTALL | re.VERBOSE,
+)
 
 
 class _Form(HTMLParser):
@@ -17,6 +28,11 @@ class _Form(HTMLParser):
         self.select = self.textarea = ""
         self.options: list[tuple[str, bool]] = []
         self.text = ""
+
+    def read(self, response):
+        for match in _FORM_MARKUP.finditer(response.content.decode()):
+            if self.inside or match[0].startswith("<form"):
+                self.feed(match[0])
 
     def handle_starttag(self, tag, attrs):
         values = dict(attrs)
@@ -65,7 +81,7 @@ class _Form(HTMLParser):
 def form_data(response, form_id="answers"):
     """Return the data that the form with this ID would submit, without its button."""
     parser = _Form(form_id)
-    parser.feed(response.content.decode())
+    parser.read(response)
     assert parser.data, f"no form {form_id}"
     parser.data.pop("csrfmiddlewaretoken", None)
     return parser.data
@@ -118,7 +134,7 @@ def forms_of(response):
     and hidden inputs.
     """
     parser = _Forms()
-    parser.feed(response.content.decode())
+    parser.read(response)
     return parser.found
 
 
@@ -130,9 +146,31 @@ def markup(response):
     return one_line.replace("\n", " ")
 
 
+def _html_parser():
+    """Return a parser that selects the classes of ``lxml.html`` without calling back to Python."""
+    default = etree.ElementDefaultClassLookup(element=html.HtmlElement, comment=html.HtmlComment)
+    lookup = etree.ElementNamespaceClassLookup(default)
+    classes = lookup.get_namespace(None)
+    classes["form"] = html.FormElement
+    classes["input"] = html.InputElement
+    classes["label"] = html.LabelElement
+    classes["select"] = html.SelectElement
+    classes["textarea"] = html.TextareaElement
+    parser = html.HTMLParser()
+    parser.set_element_class_lookup(lookup)
+    return parser
+
+
+_HTML_PARSER = _html_parser()
+
+
+def parse_page(response):
+    return html.fromstring(response.text, parser=_HTML_PARSER)
+
+
 def texts(response, xpath):
     """Return the text of each matching element, with its whitespace collapsed as in a browser."""
-    elements = html.fromstring(response.text).xpath(xpath)
+    elements = parse_page(response).xpath(xpath)
     return [" ".join(element.text_content().split()) for element in elements]
 
 
