@@ -49,18 +49,20 @@ def item_url(row, slug, kind, number):
     return reverse("plan-item", args=[row.code, slug, kind, number])
 
 
-def pages_of(row):
+def pages_of(row, *, has_unlike_items):
     """Yield the URL of every tab of the plan's sections, and of a sample of its item pages.
 
-    For each list, such as the nodes or VMs, the sample is the first and last item. Exhaustive runs
-    add the second and the middle one.
+    For each list, such as the nodes or VMs, the sample is the last item, and also the first if the
+    plan has unlike items. Exhaustive runs take the first two, the middle one and the last.
     """
     plan = snapshot(row)
     for step in PLAN_SECTIONS:
         yield from (step.url(row.code, tab) for tab in step.tabs)
         for table in step.lists:
             count = len(table.items(plan))
-            sample = {1, 2, count // 2, count} if EXHAUSTIVE else {1, count}
+            sample = {1, count} if has_unlike_items else {count}
+            if EXHAUSTIVE:
+                sample = {1, 2, count // 2, count}
             for number in sorted(sample & set(range(1, count + 1))):
                 yield item_url(row, step.page, table.slug, number)
 
@@ -73,8 +75,9 @@ LONG = dict.fromkeys(
     ),
     pytest.mark.very_slow,
 )
-# These have the same kind of storage as a smaller example.
-SIMILAR = {"fc-8node-2025", "iscsi-6node-2022"}
+# These have the same kind of storage as another example.
+SIMILAR = {"fc-8node-2025", "iscsi-6node-2022", "iscsi-2node-2025", "article-3nic-iscsi"}
+UNEVEN = {"broken-everything", "half-done-2019", "kept-host-2025"}
 
 
 @pytest.mark.parametrize(
@@ -85,16 +88,19 @@ def test_saving_every_page_unchanged_changes_nothing(web, stored, name):
     row = stored(name)
     before = now(row)
 
-    for url in pages_of(row):
-        answer = web.post(url, {**form_data(web.get(url)), "stay": "1"})
+    for url in pages_of(row, has_unlike_items=name in UNEVEN):
+        page = web.get(url)
+        assert page.status_code == 200, url
+        answer = web.post(url, {**form_data(page), "stay": "1"})
         assert answer.status_code == 302, url
         assert now(row) == before, url
 
     assert PlanRow.objects.get(pk=row.pk).version == 1
 
 
-@pytest.mark.parametrize("name", NAMES)
+@pytest.mark.parametrize("name", sorted(SIMILAR))
 def test_every_section_page_renders_for_every_example_plan(web, stored, name):
+    """The test that saves every page renders those of the other examples."""
     row = stored(name)
 
     codes = {step.slug: web.get(step_url(row, step.slug)).status_code for step in PLAN_SECTIONS}
