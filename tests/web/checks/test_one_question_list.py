@@ -124,9 +124,10 @@ STEP_ANSWERS = {"guess-domain-name": DOMAIN, "guess-volumes": VOLUMES}
 
 
 def submit(web, page, answers):
-    response = web.post(page.wsgi_request.path, form_data(page) | answers, follow=True)
-    assert response.redirect_chain, response.context["form"].errors
-    return response
+    """Save a form, and return the URL that it leads to."""
+    response = web.post(page.wsgi_request.path, form_data(page) | answers)
+    assert response.status_code == 302, response.context["form"].errors
+    return response.url
 
 
 def answers_for_blanks(form):
@@ -148,7 +149,10 @@ def answer_first_question(web, page):
     if key in STEP_ANSWERS:
         submit(web, page, STEP_ANSWERS[key])
     while "q" in page.wsgi_request.GET:
-        page = submit(web, page, answers_for_blanks(page.context["form"]))
+        url = submit(web, page, answers_for_blanks(page.context["form"]))
+        if "q=" not in url:
+            return
+        page = web.get(url, follow=True)
 
 
 def task_titles(row):

@@ -64,7 +64,7 @@ def open_question(web, option, slug):
     return web.get(reverse("plan-questions", args=[option.code]), {"q": slug})
 
 
-def answer(web, page, **answers):
+def answer(web, page, *, follow=True, **answers):
     """Fill in every empty field of a question, and save it."""
     data = form_data(page)
     for index, (key, value) in enumerate(page.context["form"].values.items()):
@@ -72,7 +72,7 @@ def answer(web, page, **answers):
         names_processor = page.context["question"].hardware and "processor" in value.places[0]
         if not (names_processor or any(data.get(key, ()))):
             data[key] = (ANSWERS | answers)[value.field].format(index=index)
-    return web.post(page.request["PATH_INFO"], data, follow=True)
+    return web.post(page.request["PATH_INFO"], data, follow=follow)
 
 
 def work_of(plan):
@@ -94,8 +94,8 @@ def test_answering_every_open_question_plans_no_work(web, team, alice, cluster, 
     work = work_of(plan)
 
     for topic in form_topics(plan, check(plan).all_findings, PlanLinks(plan, option.code)):
-        page = answer(web, open_question(web, option, topic.slug))
-        assert page.redirect_chain, topic.slug
+        response = answer(web, open_question(web, option, topic.slug), follow=False)
+        assert response.status_code == 302, topic.slug
         today, plan = plans(option)
         assert work_of(plan) == work, topic.slug
         assert starts_from(plan, today)

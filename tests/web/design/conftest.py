@@ -5,8 +5,10 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
+from planner.engine import sandbox
 from planner.engine.core.editing.assumptions import confirm_edited
 from planner.engine.designer.quick_start import quick_start
+from planner.engine.importers.vms import reader
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
 from tests.web.design.pages import visit
@@ -50,6 +52,22 @@ def edited(publish):
     )
     edited = replace(plan, host=replace(plan.host, time_source="ntp.fabrikam.com"))
     return publish(confirm_edited(plan, edited))
+
+
+@pytest.fixture
+def vm_lists_here(monkeypatch):
+    """Read VM lists in-process, because starting a subprocess takes longer than reading them."""
+    run = sandbox.run
+
+    def answered(module, request, limits):
+        if module != reader.__name__:
+            return run(module, request, limits)
+        try:
+            return reader.inventory_as_json(request)
+        except sandbox.Refusal as refusal:
+            raise sandbox.RefusedError(str(refusal)) from None
+
+    monkeypatch.setattr(sandbox, "run", answered)
 
 
 @pytest.fixture

@@ -1,5 +1,6 @@
 """Reads and submits the wizard's pages as a browser without JavaScript would."""
 
+from functools import cached_property
 from urllib.parse import urlsplit
 
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -9,8 +10,10 @@ from lxml import html
 
 from planner.engine import plan_json
 from planner.models import Plan as PlanRow
+from planner.web.http.message_cookie import HostCookieStorage
 from planner.web.parts.wizard_steps.steps import LAST, WITH_QUESTIONS
 from tests.support.builders import EXAMPLES
+from tests.support.pages import parse_page
 
 STEPS = tuple(step.slug for step in WITH_QUESTIONS)
 EXPORT = b"""Name,vCPUs,Memory (GiB),Disks (GiB),Power
@@ -38,12 +41,15 @@ class Page:
     def __init__(self, client, response):
         assert response.status_code == 200
         self.client, self.response = client, response
-        self.tree = html.fromstring(response.text)
-        ids = self.tree.xpath("//@id")
+        self.tree = parse_page(response)
+        ids = self.tree.xpath("//@id", smart_strings=False)
         assert len(ids) == len(set(ids)), "an ID is used twice"
-        self.text = text_of(self.tree)
         self.path = response.request["PATH_INFO"]
         self.url = f"{self.path}?{response.request['QUERY_STRING']}"
+
+    @cached_property
+    def text(self):
+        return text_of(self.tree)
 
     @property
     def row(self):
@@ -57,7 +63,7 @@ class Page:
     def is_review(self):
         return self.texts("//h1") == ["Review this change"]
 
-    @property
+    @cached_property
     def form(self):
         (form,) = self.tree.xpath("//*[@class='step']//form")
         return form
@@ -118,11 +124,25 @@ class Page:
         return Page(self.client, self.send(button, **typed))
 
     def send(self, button="", **typed):
-        data = self._filled(typed)
-        pressed = next(each for each in self._buttons if text_of(each).startswith(button))
-        if pressed.get("name"):
-            data[pressed.get("name")] = pressed.get("value", "")
-        return self.client.post(self.form.action, data, follow=True)
+        return self._post(button, typed, follow=True)
+
+    def leave(self, button="", **typed):
+        """Submit a form that needs no review, and do not open the page that it leads to."""
+        skip_next_page(self.client, self._post(button, typed))
+
+    def save(self, button="", **typed):
+        """Submit the step and any review, and return whether there was a review.
+
+        Unlike ``apply``, this does not open the next page.
+        """
+        response = self._post(button, typed)
+        if response.status_code != 200:
+            skip_next_page(self.client, response)
+            return False
+        review = Page(self.client, response)
+        assert review.is_review, review.summary
+        review.leave()
+        return True
 
     def type(self, **typed):
         """Return the fragment that htmx receives for this input."""
@@ -150,6 +170,13 @@ class Page:
     def _buttons(self):
         return [*self.form.iter("button"), *self.tree.xpath("//button[@form='answers']")]
 
+    def _post(self, button, typed, *, follow=False):
+        data = self._filled(typed)
+        pressed = next(each for each in self._buttons if text_of(each).startswith(button))
+        if pressed.get("name"):
+            data[pressed.get("name")] = pressed.get("value", "")
+        return self.client.post(self.form.action, data, follow=follow)
+
     def _filled(self, typed):
         """Return the form's data with ``typed`` entered. None clears a group of checkboxes."""
         data = dict(self.values)
@@ -159,6 +186,12 @@ class Page:
                 assert str(value) in field.value_options, f"{name} does not offer {value}"
             data[name] = [] if value is None else value
         return data
+
+
+def skip_next_page(client, response):
+    """Expect a redirect, and discard the messages that its target would have shown."""
+    assert response.status_code == 302, Page(client, response).summary
+    client.cookies.pop(HostCookieStorage.cookie_name, None)
 
 
 def visit(client, url, **query):

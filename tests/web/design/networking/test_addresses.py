@@ -27,7 +27,7 @@ TYPED = {
 def test_entered_values_reach_the_plan_and_only_they_are_shown_again(web, row):
     before = open_step(web, row, "addresses")
 
-    before.apply(**TYPED)
+    before.save(**TYPED)
 
     plan = now(row)
     assert (plan.nodes[1].name, plan.nodes[1].interfaces[0].address) == ("HD-HV2", "192.168.10.22")
@@ -37,9 +37,9 @@ def test_entered_values_reach_the_plan_and_only_they_are_shown_again(web, row):
 
 def test_cleared_fields_get_their_suggestions_back(web, row):
     before = open_step(web, row, "addresses")
-    before.apply(**TYPED)
+    before.save(**TYPED)
 
-    open_step(web, row, "addresses").apply(**dict.fromkeys(TYPED, ""))
+    open_step(web, row, "addresses").save(**dict.fromkeys(TYPED, ""))
 
     after = open_step(web, row, "addresses")
     assert after.answers == before.answers
@@ -68,7 +68,7 @@ def test_designers_error_is_shown_at_its_field(web, row, typed):
 
 
 def test_ipv6_subnet_and_gateway_are_accepted(web, row):
-    open_step(web, row, "addresses").apply(subnet="2001:db8:10::/64", gateway="2001:db8:10::9")
+    open_step(web, row, "addresses").save(subnet="2001:db8:10::/64", gateway="2001:db8:10::9")
 
     assert now(row) == quick_start({"lan": "2001:db8:10::/64, gateway 2001:db8:10::9"})
 
@@ -76,13 +76,13 @@ def test_ipv6_subnet_and_gateway_are_accepted(web, row):
 def test_entered_gateway_moves_with_its_subnet(web, store):
     row = store(quick_start({"lan": "10.1.1.0/24, gateway 10.1.1.254"}))
 
-    open_step(web, row, "addresses").apply(subnet="10.2.2.0/24")
+    open_step(web, row, "addresses").save(subnet="10.2.2.0/24")
 
     assert now(row).networks_for("management")[0].gateway == "10.2.2.254"
 
 
 def test_history_describes_the_new_answers(web, row):
-    open_step(web, row, "addresses").apply(domain_controllers="none", vm_vlan="30")
+    open_step(web, row, "addresses").save(domain_controllers="none", vm_vlan="30")
 
     summary = row.revisions.get(number=2).summary
     assert "“No domain”" in summary
@@ -102,7 +102,7 @@ def test_one_page_takes_addresses_for_the_networks_of_a_new_storage_type(web, te
 
     refused = page.submit(network_iscsia_subnet="10.9.1.0/24", network_iscsia_vlan="5000")
     assert refused.errors.keys() == {"network_iscsia_vlan"}
-    refused.apply(network_iscsia_vlan="91")
+    refused.save(network_iscsia_vlan="91")
 
     network = now(row).network_by_name["iscsi-a"]
     assert (network.subnet, network.vlan) == ("10.9.1.0/24", 91)
@@ -126,7 +126,7 @@ def test_one_page_drops_new_networks_when_the_storage_type_is_changed_back(web, 
     ],
 )
 def test_subnet_is_read_from_a_mask_or_the_gateways_address(web, row, typed, subnet, gateway):
-    open_step(web, row, "addresses").apply(**typed)
+    open_step(web, row, "addresses").save(**typed)
 
     lan = now(row).networks_for("management")[0]
     assert (lan.subnet, lan.gateway) == (subnet, gateway)

@@ -30,7 +30,7 @@ def test_assessment_leads_to_the_layout_until_it_is_confirmed(web, store, cards)
     link = "//a[@aria-describedby='question-guess-port-layout']/@href"
     (url,) = page.tree.xpath(link)
 
-    Page(web, web.get(url, follow=True)).submit("Confirm this assumed layout").apply()
+    Page(web, web.get(url, follow=True)).submit("Confirm this assumed layout").save()
 
     assert not open_step(web, row, LAST.slug).tree.xpath(link)
 
@@ -65,7 +65,7 @@ def test_finding_leads_to_the_layout(web, store):
     url = reverse("plan-findings", args=[row.code])
     page = Page(web, web.get(url))
 
-    page.follow("Confirm the port layout").submit("Confirm this assumed layout").apply()
+    page.follow("Confirm the port layout").submit("Confirm this assumed layout").save()
 
     assert CAVEAT not in Page(web, web.get(url)).text
 

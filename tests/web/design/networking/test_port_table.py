@@ -24,23 +24,24 @@ def drawn(web, store):
     return open_step(web, store(quick_start(answer_file("1-unlike-servers"))), "networking")
 
 
-def reopened(page):
+def save_and_reopen(page, **typed):
+    page.save(**typed)
     return open_step(page.client, page.row, "networking")
 
 
 def test_suggested_layout_follows_the_cards_and_stays_a_suggestion(web, row):
     page = open_step(web, row, "networking").submit("Check", card_1_ports="4")
 
-    page = reopened(page.apply(card_2_ports="4"))
+    page = save_and_reopen(page, card_2_ports="4")
 
     assert (len(checked_traffic(page)), page.values["ports"]) == (8, "")
     assert all(checked_traffic(page))
 
 
 def test_second_card_of_the_same_model_is_numbered(web, row):
-    page = reopened(open_step(web, row, "networking").apply(card_2_name="Intel X710"))
+    page = save_and_reopen(open_step(web, row, "networking"), card_2_name="Intel X710")
 
-    page = reopened(page.apply(card_1_name="Intel X710"))
+    page = save_and_reopen(page, card_1_name="Intel X710")
 
     assert (page.values["card_1_name"], page.values["card_2_name"]) == (
         "Intel X710 (2)",
@@ -50,19 +51,19 @@ def test_second_card_of_the_same_model_is_numbered(web, row):
 
 
 def test_traffic_stays_with_its_card_when_the_ports_are_renumbered(drawn):
-    page = reopened(drawn.apply(card_1_ports="5"))
+    page = save_and_reopen(drawn, card_1_ports="5")
 
     assert checked_traffic(page) == [*DRAWN[:4], "", *DRAWN[4:]]
 
 
 def test_suggested_layout_can_be_brought_back(web, row):
     suggested = snapshot(row)
-    own = reopened(fill(open_step(web, row, "networking"), {"traffic": DEDICATED}).apply())
+    own = save_and_reopen(fill(open_step(web, row, "networking"), {"traffic": DEDICATED}))
 
-    page = own.submit("Use the suggested layout").apply()
+    page = save_and_reopen(own.submit("Use the suggested layout"))
 
     assert checked_traffic(own) == DEDICATED
-    assert (snapshot(page.row).nodes, reopened(page).values["ports"]) == (suggested.nodes, "")
+    assert (snapshot(page.row).nodes, page.values["ports"]) == (suggested.nodes, "")
 
 
 @pytest.mark.parametrize("traffic", [[""] * 6, [*DRAWN[:4], "", ""]])
@@ -75,9 +76,9 @@ def test_table_without_needed_traffic_gets_a_message_and_keeps_its_boxes(drawn, 
 
 def test_untouched_table_takes_a_colleagues_layout(web, row, alice):
     mine = open_step(web, row, "networking")
-    fill(open_step(browser_of(alice), row, "networking"), {"traffic": DEDICATED}).apply()
+    fill(open_step(browser_of(alice), row, "networking"), {"traffic": DEDICATED}).save()
 
-    page = reopened(mine.apply(switches="1"))
+    page = save_and_reopen(mine, switches="1")
 
     assert (checked_traffic(page), page.values["switches"]) == (DEDICATED, "1")
 
@@ -86,11 +87,11 @@ def test_hardware_of_owned_servers_passes_only_once_it_is_entered(web, store):
     row = store(
         quick_start({"server": "2 x 16 cores, 512 GB", "owned": "servers", "storage": "FC"})
     )
-    open_step(web, row, "storage").apply(hba_ports="2", hba_cards="2", fabrics="2")
+    open_step(web, row, "storage").save(hba_ports="2", hba_cards="2", fabrics="2")
     page = open_step(web, row, "networking")
     assert (page.passed, page.values.get("switches")) == ("", None)
 
-    page = reopened(page.apply(card_1_ports="2", card_2_ports="2", switches="2"))
+    page = save_and_reopen(page, card_1_ports="2", card_2_ports="2", switches="2")
 
     assert {level for level, _ in page.checks} == {"Passed"}
     assert not guessed_hardware(snapshot(page.row))
@@ -110,7 +111,7 @@ def test_nodes_without_nics_get_their_cards_and_networks(web, store, traffic):
     )
     page = open_step(web, store(without_broken_references(bare)), "networking")
 
-    page = fill(page, {"card_1_ports": "4", "switches": "2", "traffic": traffic}).apply()
+    fill(page, {"card_1_ports": "4", "switches": "2", "traffic": traffic}).save()
 
     node = snapshot(page.row).nodes[1]
     assert [bool(nic.switch) for nic in node.nics] == [True] * 4
@@ -134,9 +135,9 @@ def test_failure_results_say_when_they_rest_on_guesses(web, store, owned):
 
 def test_kept_suggestion_no_longer_follows_the_cards(web, row):
     page = open_step(web, row, "networking").submit("Check", card_1_speed="25G")
-    kept = reopened(page.submit("Keep this suggestion").apply())
+    kept = save_and_reopen(page.submit("Keep this suggestion"))
 
-    larger = reopened(kept.apply(card_2_ports="4"))
+    larger = save_and_reopen(kept, card_2_ports="4")
 
     assert sorted(checked_traffic(larger)) == ["", "", *sorted(checked_traffic(page))]
 

@@ -90,7 +90,7 @@ def test_line_is_saved_as_entered_values(web, store):
     row = store(s2d_plan())
     line = "Broadcom 57416 Dual Port 10GbE BASE-T Adapter"
 
-    open_step(web, row, "networking").apply(card_1_name=line, card_2_name=line)
+    open_step(web, row, "networking").save(card_1_name=line, card_2_name=line)
 
     nics = now(row).nodes[0].nics
     assert [(nic.speed_gbps, nic.rdma) for nic in nics] == [(10, "roce_v2")] * 4

@@ -32,18 +32,18 @@ def test_servers_that_differ_only_in_memory_share_one_table(web, store):
 
 
 def test_further_kind_has_the_same_cards_until_the_user_says_otherwise(step):
-    step.apply(card_2_speed=25, node3_card_1_speed="hidden and ignored")
+    step.save(card_2_speed=25, node3_card_1_speed="hidden and ignored")
 
     assert speeds(step) == [[1, 1, 1, 1, 25, 25]] * 3
 
 
 def test_each_kind_gets_its_own_cards_and_can_give_them_up(web, step):
-    step.apply(card_2_speed=40, **OWN_CARDS)
+    step.save(card_2_speed=40, **OWN_CARDS)
     assert speeds(step)[1:] == [[1, 1, 1, 1, 40, 40], [25, 25, 10, 10]]
 
     step = open_step(web, step.row, "networking")
     assert step.values["node3_card_1_speed"] == "25"
-    step.apply(node3_cards_differ="")
+    step.save(node3_cards_differ="")
     assert speeds(step) == [[1, 1, 1, 1, 40, 40]] * 3
 
 
@@ -64,7 +64,7 @@ def test_storage_step_asks_for_the_cabling_of_unlike_servers(web, store, mixed):
     step = open_step(web, store(mixed), "storage")
     assert "storage_cabling" in step.values
 
-    step.apply(storage_cabling="direct")
+    step.save(storage_cabling="direct")
 
     for node in step.row.document.nodes:
         assert sum(nic.switch is None for nic in node.nics) == 2

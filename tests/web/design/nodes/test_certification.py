@@ -41,7 +41,7 @@ def test_entered_cards_and_unlike_servers_are_certified_separately(web, store):
     page = open_step(web, row, "certification")
     typed = {status_field(page, word): "certified" for word in ("Onboard", "AMD")}
 
-    page.apply(**typed)
+    page.save(**typed)
 
     nodes = now(row).nodes
     assert [bool(node.certification) for node in nodes] == [False, True]
@@ -56,12 +56,12 @@ def statuses(page):
 
 
 def certify_all(page):
-    page.apply(**dict.fromkeys(statuses(page), "certified"))
+    page.save(**dict.fromkeys(statuses(page), "certified"))
 
 
 @pytest.fixture
 def certified_for_2019(web, row):
-    open_step(web, row, "project").apply(windows_server="2019")
+    open_step(web, row, "project").save(windows_server="2019")
     certify_all(open_step(web, row, "certification"))
     return row
 
@@ -69,7 +69,7 @@ def certified_for_2019(web, row):
 def test_another_version_reopens_the_question_until_it_is_looked_up(web, certified_for_2019):
     row = certified_for_2019
 
-    open_step(web, row, "project").apply(windows_server="2025")
+    open_step(web, row, "project").save(windows_server="2025")
 
     page = open_step(web, row, "certification")
     assert set(statuses(page).values()) == {"unknown"}
@@ -85,14 +85,14 @@ def test_page_with_all_steps_asks_again_for_another_version(web, certified_for_2
 
     assert set(statuses(page).values()) == {"unknown"}
     assert set(statuses(page.type(windows_server="2019")).values()) == {"certified"}
-    page.apply(**{status_field(page, "Server"): "certified"})
+    page.save(**{status_field(page, "Server"): "certified"})
     node = now(certified_for_2019).nodes[0]
     assert node.certification.windows_server == "2025"
     assert node.nics[0].certification.windows_server == "2019"
 
 
 def test_status_that_is_changed_together_with_the_version_is_saved(web, certified_for_2019):
-    open_step(web, certified_for_2019).apply(windows_server="2025", server_1_status="not_certified")
+    open_step(web, certified_for_2019).save(windows_server="2025", server_1_status="not_certified")
 
     certification = now(certified_for_2019).nodes[0].certification
     assert (certification.status, certification.windows_server) == ("not_certified", "2025")
@@ -128,15 +128,15 @@ def test_model_follows_the_card_name_until_another_is_entered(web, store):
     row = store(PLAN)
 
     def rename(name):
-        open_step(web, row, "networking").apply(card_1_name=name)
+        open_step(web, row, "networking").save(card_1_name=name)
         values = open_step(web, row, "certification").values
         return values["nic_1_model"], values["nic_1_status"]
 
     assert rename("Intel X710") == ("Intel X710", "unknown")
-    open_step(web, row, "certification").apply(nic_1_status="certified")
+    open_step(web, row, "certification").save(nic_1_status="certified")
     assert rename("Intel X710 slot 1") == ("Intel X710", "certified")
     assert rename("Intel E810") == ("Intel E810", "unknown")
-    open_step(web, row, "certification").apply(nic_1_model="E810-XXVDA2")
+    open_step(web, row, "certification").save(nic_1_model="E810-XXVDA2")
     assert rename("Intel E810 slot 1") == ("E810-XXVDA2", "unknown")
 
 
@@ -160,7 +160,7 @@ def nic_certifications(row):
 def test_status_stays_only_with_its_model(web, store, model, expected):
     row = store(with_certified_nics(PLAN))
 
-    open_step(web, row, "certification").apply(nic_1_model=model)
+    open_step(web, row, "certification").save(nic_1_model=model)
 
     assert nic_certifications(row) == {expected}
 
@@ -181,7 +181,7 @@ def test_new_model_can_be_certified_once_the_page_has_asked_again(web, store, st
 
     assert statuses(page)["nic_1_status"] == "unknown"
     assert statuses(page.type(nic_1_model="Intel X710"))["nic_1_status"] == "certified"
-    page.apply(nic_1_status="certified")
+    page.save(nic_1_status="certified")
     (certification,) = nic_certifications(row)
     assert (certification.status, certification.note) == ("certified", None)
     assert certification.checked_on > LOOKUP.checked_on
@@ -190,9 +190,9 @@ def test_new_model_can_be_certified_once_the_page_has_asked_again(web, store, st
 def test_status_that_was_saved_meanwhile_does_not_pass_to_the_new_model(web, store):
     row = store(with_value(PLAN, "nodes/*/nics/*/model", "Intel X710"))
     page = open_step(web, row, "certification").submit("Check", nic_1_model="USB adapter")
-    open_step(web, row, "certification").apply(nic_1_status="certified")
+    open_step(web, row, "certification").save(nic_1_status="certified")
 
-    page.apply()
+    page.save()
 
     assert now(row).nodes[0].nics[0].model == "USB adapter"
     assert nic_certifications(row) == {None}
@@ -220,7 +220,7 @@ def test_suggested_values_follow_the_models_that_are_named_here(web, row):
     cores = now(row).nodes[0].processor.cores
 
     models = {"nic_1_model": "Intel X710", "server_1_model": "HPE ProLiant DL325 Gen11"}
-    open_step(web, row, "certification").apply(**models, nic_1_status="certified")
+    open_step(web, row, "certification").save(**models, nic_1_status="certified")
 
     nics = [nic for node in now(row).nodes for nic in node.nics]
     assert {(nic.speed_gbps, nic.certification.status) for nic in nics} == {(10, "certified")}

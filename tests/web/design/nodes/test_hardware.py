@@ -19,7 +19,7 @@ def test_controllers_and_hbas_that_plan_lacks_can_be_answered(web, store):
     page, typed = open_step(web, row, "storage"), {"controllers": "2", "hba_ports": "2"}
     assert page.values.keys().isdisjoint(typed)
 
-    page.apply(**typed)
+    page.save(**typed)
 
     assert typed.items() <= open_step(web, row, "storage").values.items()
 
@@ -30,7 +30,7 @@ def test_link_presets_its_answers_without_saving(web, row):
     page = visit(web, url, nodes=9, nics=6, storage="smb")
 
     assert page.row.version == 1
-    page.apply()
+    page.save()
     plan = now(row)
     assert (len(plan.nodes), len(plan.nodes[0].nics), plan.storage.type) == (9, 6, "smb")
 
@@ -49,12 +49,12 @@ def test_mixed_nic_types_can_be_entered_reopened_and_removed(web, row):
 
     typed = {"card_2_ports": "1", "card_2_speed": "100", "card_2_rdma": "roce_v2"}
     page = open_step(web, row, "networking").submit("Add a card", **typed)
-    page.apply(card_3_ports="1", card_3_speed="1")
+    page.save(card_3_ports="1", card_3_speed="1")
     assert kinds() == [(25, "none"), (25, "none"), (100, "roce_v2"), (1, "none")]
 
     page = open_step(web, row, "networking")
     assert typed.items() <= page.values.items()
-    page.submit("Remove card 2").apply()
+    page.submit("Remove card 2").save()
     assert kinds() == [(25, "none"), (25, "none"), (1, "none")]
 
 
@@ -63,7 +63,7 @@ def test_new_model_does_not_inherit_catalog_page_of_former_one(web, store):
     proof = Certification(status="certified", catalog_url="https://example.com/r660", note="BIOS 2")
     row = store(replace(plan, nodes=tuple(replace(e, certification=proof) for e in plan.nodes)))
 
-    open_step(web, row, "certification").apply(server_1_model="HPE DL380")
+    open_step(web, row, "certification").save(server_1_model="HPE DL380")
 
     assert {e.certification for e in now(row).nodes} == {None}
 
@@ -71,7 +71,7 @@ def test_new_model_does_not_inherit_catalog_page_of_former_one(web, store):
 def test_status_can_be_set_back_to_not_checked(web, store):
     row = store(quick_start({"certification": "server certified"}))
 
-    open_step(web, row, "certification").apply(server_1_status="unknown")
+    open_step(web, row, "certification").save(server_1_status="unknown")
 
     assert now(row) == quick_start({})
 
@@ -90,7 +90,7 @@ def test_standby_controller_is_offered_only_for_an_array(web, store):
 def test_selecting_smb_makes_a_standby_controller_active(web, store, storage):
     row = store(quick_start({"storage": storage}))
 
-    open_step(web, row, "storage").apply(storage="smb", controllers="standby")
+    open_step(web, row, "storage").save(storage="smb", controllers="standby")
 
     values = open_step(web, row, "storage").values
     assert (values["storage"], values["controllers"]) == ("smb", "2")
@@ -99,7 +99,7 @@ def test_selecting_smb_makes_a_standby_controller_active(web, store, storage):
 def test_stored_standby_controller_stays_selectable_for_smb(web, store):
     row = store(quick_start({"storage": "iSCSI, Dell EqualLogic PS6210"}))
 
-    open_step(web, row, "storage").apply(storage="smb")
+    open_step(web, row, "storage").save(storage="smb")
 
     page = open_step(web, row, "storage")
     assert page.values.get("controllers") in page.offered("controllers")
@@ -111,12 +111,12 @@ ROCE = {"storage": "S2D", "cards": {"Card 1": "2 x 25 RoCE", "Card 2": "2 x 25 R
 def test_dcb_is_asked_for_owned_switches_and_ordered_for_new_ones(web, store):
     row = store(quick_start(ROCE))
 
-    open_step(web, row, "networking").apply(owns_switches="on")
+    open_step(web, row, "networking").save(owns_switches="on")
     page = open_step(web, row, "networking")
 
     assert {switch.dcb for switch in now(row).switches} == {None}
     assert "Do the switches support Data Center Bridging (DCB)?" in page.text
-    page.apply(owns_switches="")
+    page.save(owns_switches="")
     assert {switch.dcb for switch in now(row).switches} == {True}
 
 
@@ -142,11 +142,11 @@ def test_mtu_of_the_clients_switches_is_asked_only_for_jumbo_frames(answer, mtu,
 
 
 def test_installation_option_is_suggested_until_it_is_selected(web, row):
-    open_step(web, row, "project").apply(installation="desktop_experience")
-    open_step(web, row, "project").apply(windows_server="2022")
+    open_step(web, row, "project").save(installation="desktop_experience")
+    open_step(web, row, "project").save(windows_server="2022")
     assert now(row).installation == "desktop_experience"
 
-    open_step(web, row, "project").apply(installation="")
+    open_step(web, row, "project").save(installation="")
 
     assert now(row).installation == "server_core"
     assert not open_step(web, row, "project").values["installation"]

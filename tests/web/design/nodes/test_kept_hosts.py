@@ -34,7 +34,7 @@ def counts(plan):
 def test_quantity_counts_only_new_servers(web, store, cells, expected):
     row = store(quick_start({"scenario": "hyper_v_migration"}))
 
-    open_step(web, row, "nodes").apply(**KEPT | cells)
+    open_step(web, row, "nodes").save(**KEPT | cells)
 
     plan = now(row)
     assert counts(plan) == expected
@@ -48,10 +48,10 @@ def test_different_new_servers_leave_the_kept_host_alone(web, store):
     page = open_step(web, row, "nodes")
     assert (page.values["server_rows"], page.values["server_1_count"]) == ("1", "1")
 
-    page.submit("Add a different server").apply(server_2_memory="512")
+    page.submit("Add a different server").save(server_2_memory="512")
     assert [node.memory_gib for node in other_nodes(now(row))] == [256, 512]
 
-    open_step(web, row, "nodes").submit("Remove server 1").apply()
+    open_step(web, row, "nodes").submit("Remove server 1").save()
     assert [node.memory_gib for node in other_nodes(now(row))] == [512]
     assert existing_hosts(now(row)) == existing_hosts(plan)
 
@@ -61,7 +61,7 @@ def test_retiring_the_host_needs_a_second_server(web, store):
 
     page = open_step(web, row, "nodes").submit(host_1_afterward="retired")
     assert list(page.errors) == ["server_1_count"]
-    page.apply(server_1_count="2")
+    page.save(server_1_count="2")
 
     assert [(node.model, bool(node.owned)) for node in now(row).nodes] == [
         ("PowerEdge R660", False)
@@ -73,7 +73,7 @@ def test_host_keeps_its_description_in_a_row_of_its_own(web, store):
     row = store(three_esxi_hosts())
     page = open_step(web, row, "nodes").submit("Add a different host")
 
-    page.apply(host_1_names="ESX1, ESX3", host_1_boot="sd_or_usb", host_2_names="ESX2")
+    page.save(host_1_names="ESX1, ESX3", host_1_boot="sd_or_usb", host_2_names="ESX2")
 
     hosts = existing_hosts(now(row))
     assert counts(now(row)) == (2, 0)
@@ -89,7 +89,7 @@ def test_described_server_needs_a_quantity(web, store):
 
     page = open_step(web, row, "nodes").submit(server_1_memory="512", dep="no")
     assert list(page.errors) == ["server_1_count"]
-    page.apply(server_1_count="1")
+    page.save(server_1_count="1")
 
     (added,) = other_nodes(now(row))
     assert (added.memory_gib, added.model, bool(added.owned)) == (512, None, False)
@@ -103,8 +103,8 @@ def test_cards_that_a_host_lacks_are_ordered_even_beside_a_server_of_its_model(w
 
     page = page.submit("Check", node2_card_1_name="Onboard", node2_card_1_speed="1")
     assert "2 cards are ordered for HOST1" in page.text
-    page.apply()
-    open_step(web, row, "networking").apply(node2_card_3_speed="10")
+    page.save()
+    open_step(web, row, "networking").save(node2_card_3_speed="10")
 
     ((_, node),) = kept_hosts(now(row))
     assert [nic.speed_gbps for nic in node.nics if nic.owned is not False] == [10, 10]

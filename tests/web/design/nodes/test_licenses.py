@@ -44,22 +44,22 @@ class TestNodesStep:
     def test_answers_are_saved_and_decide_the_edition(self, web, store):
         row = store(cluster("2025"))
 
-        open_step(web, row, "nodes").apply(**TYPED)
+        open_step(web, row, "nodes").save(**TYPED)
 
         assert now(row).licenses == OwnedLicenses(**ANSWER)
         assert now(row).nodes == cluster("2025").nodes
         page = open_step(web, row, "nodes")
         assert "needs 72 cores of Datacenter" in summary(page)
         assert "With the client's licenses, 8 cores are ordered." in summary(page)
-        page.apply(license_kind="")
+        page.save(license_kind="")
         assert (now(row).licenses, now(row).edition) == (None, "standard")
 
     def test_edition_can_be_entered_and_suggested_again(self, web, store):
         row = store(cluster("2025"))
 
-        open_step(web, row, "nodes").apply(node_edition="datacenter")
+        open_step(web, row, "nodes").save(node_edition="datacenter")
         assert (now(row).edition, is_assumed(now(row), "edition")) == ("datacenter", False)
-        open_step(web, row, "nodes").apply(node_edition="")
+        open_step(web, row, "nodes").save(node_edition="")
         assert (now(row).edition, is_assumed(now(row), "edition")) == ("standard", True)
 
     def test_negative_cores_are_explained_and_nothing_is_lost(self, web, store):

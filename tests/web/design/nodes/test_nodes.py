@@ -28,7 +28,7 @@ def test_unlike_servers_give_quick_start_plan_and_are_shown_again(web, row):
     typed = server(1, 1, "Fabrikam R2", "Intel", 2, 16, 256) | server(2, 2, "", "AMD", 1, 24, 384)
     typed |= {"owns_servers": "on"}
 
-    open_step(web, row, "nodes").submit(ADD, servers="known").submit(**typed)
+    open_step(web, row, "nodes").submit(ADD, servers="known").leave(**typed)
 
     servers = ["Fabrikam R2, Intel, 2 x 16 cores, 256 GB", *["AMD, 1 x 24 cores, 384 GB"] * 2]
     assert now(row) == quick_start({"servers": servers, "owned": "servers"})
@@ -43,7 +43,7 @@ def test_unlike_servers_give_quick_start_plan_and_are_shown_again(web, row):
 def test_entered_values_can_be_handed_back(web, store, typed):
     row = store(quick_start({"server": "1024 GB", "nodes": 5}))
 
-    open_step(web, row, "nodes").apply(**typed)
+    open_step(web, row, "nodes").save(**typed)
 
     assert now(row) == quick_start({})
 
@@ -57,7 +57,7 @@ def test_suggested_size_follows_the_quantity(web, row):
 
 
 def test_nodes_keep_their_servers_when_a_quantity_grows(web, unlike):
-    open_step(web, unlike, "nodes").apply(server_1_count="3")
+    open_step(web, unlike, "nodes").save(server_1_count="3")
 
     assert memory(unlike) == [256, 384, 256, 256]
 
@@ -66,7 +66,7 @@ def test_removing_a_row_keeps_other_input_and_saves_nothing_yet(web, unlike):
     page = open_step(web, unlike, "nodes").submit("Remove server 1", server_2_count="2")
     assert page.row.version == 1
 
-    page.apply()
+    page.save()
 
     assert memory(unlike) == [384, 384]
 
@@ -76,13 +76,13 @@ def test_removing_a_row_removes_its_own_nodes(web, store):
         quick_start({"servers": ["256 GB", "384 GB", "384 GB"], "node_names": "OAK, ELM, ASH"})
     )
 
-    open_step(web, row, "nodes").submit("Remove server 1").apply()
+    open_step(web, row, "nodes").submit("Remove server 1").save()
 
     assert list(row.nodes.values_list("name", "memory_gib")) == [("ELM", 384), ("ASH", 384)]
 
 
 def test_unlike_servers_can_be_sized_again(web, unlike):
-    open_step(web, unlike, "nodes").apply(servers="sized")
+    open_step(web, unlike, "nodes").save(servers="sized")
 
     assert now(unlike) == quick_start({"nodes": 3})
 
@@ -101,7 +101,7 @@ def test_owned_checkbox_can_be_cleared(web, unlike):
     page = open_step(web, unlike, "nodes")
     page.tree.get_element_by_id("id_owns_servers").checked = False
 
-    page.apply()
+    page.save()
 
     assert not any(node.owned for node in now(unlike).nodes)
 
@@ -117,7 +117,7 @@ def test_review_names_the_nodes_that_change(web, unlike, alice):
 def test_vendor_follows_the_processor_model(web, store):
     row = store(example("iscsi-2node-2025"))
 
-    open_step(web, row, "nodes").apply(server_1_processor="AMD EPYC 9124")
+    open_step(web, row, "nodes").save(server_1_processor="AMD EPYC 9124")
 
     assert {node.processor.vendor for node in now(row).nodes} == {"amd"}
 
@@ -125,7 +125,7 @@ def test_vendor_follows_the_processor_model(web, store):
 def test_node_added_to_owned_servers_is_new_and_named_beside_the_checkbox(web, store):
     row = store(quick_start({"nodes": 2, "server": "2 x 16 cores, 768 GB", "owned": "servers"}))
 
-    open_step(web, row, "nodes").apply(server_1_count="3")
+    open_step(web, row, "nodes").save(server_1_count="3")
 
     assert [node.owned for node in now(row).nodes] == [True, True, False]
     assert "HV03" in open_step(web, row, "nodes").texts("//label[@for='id_owns_servers']")[0]

@@ -46,6 +46,7 @@ def test_answer_file_describes_hosts():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("vm_lists_here")
 def test_export_gives_the_hosts_unless_the_answer_file_does(tmp_path):
     (tmp_path / "vms.xlsx").write_bytes(rvtools([vm_row("web")]))
 
@@ -95,7 +96,7 @@ class TestNodesStep:
         plan = quick_start(MIGRATION)
         row = store(plan)
 
-        open_step(web, row, "nodes").apply(
+        open_step(web, row, "nodes").save(
             host_1_names="OAK, ELM", host_1_version="2012r2", host_1_domain="no", **cells
         )
 
@@ -108,10 +109,10 @@ class TestNodesStep:
     def test_every_answer_is_optional(self, web, store):
         row = store(with_hosts())
 
-        open_step(web, row, "nodes").apply(host_1_version="2016")
+        open_step(web, row, "nodes").save(host_1_version="2016")
         assert now(row).migration.hosts == (OldHost(name="Host 1", windows_server="2016"),)
 
-        open_step(web, row, "nodes").apply(host_1_names="", host_1_version="")
+        open_step(web, row, "nodes").save(host_1_names="", host_1_version="")
         assert now(row).migration == MigrationChoices(rollback_days=3)
 
     def test_like_hosts_share_a_row_and_keep_their_exact_values(self, web, store):
@@ -125,7 +126,7 @@ class TestNodesStep:
         assert page.values["host_1_names"] == "esx01.example.com to esx40.example.com"
         assert not {"host_2_names", "host_1_version"} & page.values.keys()
 
-        page.apply(host_1_names="esx02.example.com to esx40.example.com", host_1_product="R740")
+        page.save(host_1_names="esx02.example.com to esx40.example.com", host_1_product="R740")
 
         assert now(row).migration.hosts == tuple(replace(host, model="R740") for host in hosts[1:])
 
@@ -133,7 +134,7 @@ class TestNodesStep:
         hosts = [OldHost(name=f"H{n}", memory_gib=64 + n) for n in range(MAX_ROWS + 2)]
         row = store(with_hosts(*hosts))
 
-        open_step(web, row, "nodes").submit("Remove host 1").apply()
+        open_step(web, row, "nodes").submit("Remove host 1").save()
 
         assert now(row).migration.hosts == tuple(hosts[1:])
 
@@ -169,7 +170,7 @@ class TestNodesStep:
         row = store(with_hosts(replace(OAK, processor=processor)))
         page = open_step(web, row, "nodes")
 
-        page.apply(host_1_processor=page.values["host_1_processor"].replace("2 x", "1 x"))
+        page.save(host_1_processor=page.values["host_1_processor"].replace("2 x", "1 x"))
 
         assert now(row).migration.hosts[0].processor == replace(processor, sockets=1)
 
@@ -189,10 +190,10 @@ def test_doubtful_names_are_refused_in_the_form_and_get_a_warning_in_a_file(web,
 def test_stored_or_quoted_name_is_not_questioned(web, store):
     row = store(with_hosts(replace(OAK, name="3")))
 
-    open_step(web, row, "nodes").apply(host_1_names="3, ELM")
+    open_step(web, row, "nodes").save(host_1_names="3, ELM")
     assert [host.name for host in now(row).migration.hosts] == ["3", "ELM"]
 
-    open_step(web, row, "nodes").apply(host_1_names='"HV01-03"')
+    open_step(web, row, "nodes").save(host_1_names='"HV01-03"')
     assert [host.name for host in now(row).migration.hosts] == ["HV01-03"]
 
 
@@ -210,7 +211,7 @@ def test_esxi_counts_cores_as_cpus(web, store, count, sockets):
     text = f"{count} CPUs x Intel(R) Xeon(R) Silver 4208 CPU @ 2.10GHz"
     row = store(with_hosts(OAK))
 
-    open_step(web, row, "nodes").apply(host_1_processor=text)
+    open_step(web, row, "nodes").save(host_1_processor=text)
 
     for plan in (now(row), quick_start({**MIGRATION, "hosts": [{"server": f"{text}, 256 GB"}]})):
         processor = plan.migration.hosts[0].processor

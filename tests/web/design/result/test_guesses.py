@@ -10,7 +10,7 @@ from planner.services.plans.today import create_project
 from tests.change_plan.guesses.guessed_clusters import cluster
 from tests.support.pages import form_data
 from tests.support.running import running_cluster
-from tests.web.design.pages import Page, browser_of, open_step, visit
+from tests.web.design.pages import Page, browser_of, open_step, skip_next_page, visit
 from tests.web.design.running_clusters import last_step, post_changes
 
 QUESTION = "Does a domain controller run outside the cluster?"
@@ -23,7 +23,9 @@ def today(team, alice):
 
 @pytest.fixture
 def option(web, today):
-    return post_changes(web, today, windows_server="2025").row
+    url = reverse("plan-changes", args=[today.code])
+    skip_next_page(web, web.post(url, {"version": today.version, "windows_server": "2025"}))
+    return today.other_plans.get()
 
 
 def question_list(page):
@@ -148,7 +150,7 @@ def test_client_can_be_asked_about_the_guesses_behind_the_advice(web, store):
 
 def test_host_of_the_witness_share_is_open_until_the_storage_step_answers_it(web, today):
     for selection in ("no", "yes", "open"):
-        open_step(web, today, "storage").apply(witness="file_share", witness_on_cluster=selection)
+        open_step(web, today, "storage").save(witness="file_share", witness_on_cluster=selection)
 
         page = last_step(web, today)
 

@@ -19,9 +19,9 @@ def row(store):
     return store(drawn_design())
 
 
-def post(web, row, keys, **more):
+def post(web, row, keys, *, follow=True, **more):
     data = {"version": row.version, "change": keys, **more}
-    return web.post(reverse("plan-changes", args=[row.code]), data, follow=True)
+    return web.post(reverse("plan-changes", args=[row.code]), data, follow=follow)
 
 
 def stored(row):
@@ -45,10 +45,10 @@ def test_last_step_with_advice_opens_on_the_entered_design_and_its_download(web,
 
 
 def test_applied_changes_survive_the_next_edit_in_the_wizard(web, row):
-    post(web, row, ALL)
+    post(web, row, ALL, follow=False)
     nodes = stored(row).nodes
 
-    open_step(web, row, "storage").apply(witness="cloud")
+    open_step(web, row, "storage").save(witness="cloud")
 
     assert (stored(row).quorum.witness.type, stored(row).nodes) == ("cloud", nodes)
 
@@ -76,7 +76,7 @@ def test_empty_or_unknown_selection_saves_nothing(web, row, keys):
 
 
 def test_changes_for_an_older_revision_are_not_applied(web, row):
-    post(web, row, ["memory"])
+    post(web, row, ["memory"], follow=False)
 
     post(web, row, ["switch"])
 

@@ -53,7 +53,7 @@ def test_other_workload_is_saved_as_in_the_table(web, build, alice, storage, cou
     row, twin = build(storage=storage), build(storage=storage)
     before = now(row)
 
-    more_vms(web, row, count).submit()
+    more_vms(web, row, count).leave()
     save(twin, alice, lambda plan: change_part(plan, "vms/App", count=count), designs=True)
 
     assert now(row).vms == now(twin).vms != before.vms
@@ -66,7 +66,7 @@ def test_review_reports_the_shortfall_and_offers_larger_servers(web, build, alic
 
     review = more_vms(web, row)
     assert review.response.context["review"]["summary"].findings.new_levels
-    review.submit("Apply and resize")
+    review.leave("Apply and resize")
 
     assert hardware(now(row))["memory"] == {384}
     assert held_back(reloaded(row), alice) is None
@@ -75,7 +75,7 @@ def test_review_reports_the_shortfall_and_offers_larger_servers(web, build, alic
 def test_new_option_is_sized_for_its_workload(web, build):
     row = build()
 
-    more_vms(web, row).submit("Save as option")
+    more_vms(web, row).leave("Save as option")
 
     memory = {key: hardware(now(option))["memory"] for key, option in plans_of(row).items()}
     assert memory == {"A": {192}, "B": {384}}
@@ -105,7 +105,7 @@ def test_pool_gets_a_resiliency_that_its_new_number_of_nodes_allows(web, build):
     row = build(storage="S2D", nodes=2)
     before = hardware(now(row))
 
-    open_step(web, row, "nodes").apply(nodes=3)
+    open_step(web, row, "nodes").save(nodes=3)
 
     assert not check(now(row)).at(Level.BLOCKER)
     assert hardware(now(row))["drives"] == before["drives"]
@@ -117,7 +117,7 @@ def test_answer_that_is_taken_back_leaves_no_work_on_the_running_cluster(web, te
     tick(option, "prepare")
 
     for storage in ("fibre_channel", "iscsi"):
-        open_step(web, option, "storage").apply(storage=storage)
+        open_step(web, option, "storage").save(storage=storage)
 
     assert not change_plan(now(option)).tasks
 
@@ -134,7 +134,7 @@ def test_more_vms_leave_a_replacement_its_edition(web, begun_replacement):
     step = open_step(web, begun_replacement, "workload")
     field = next(name for name in step.answers if name.endswith("_count"))
 
-    step.apply(**{field: 30})
+    step.save(**{field: 30})
 
     assert before["edition"] == now(begun_replacement).edition == "standard"
 

@@ -27,7 +27,7 @@ def total_of(row, user, key="A"):
 
 def assert_review_matches_proposal(page, user):
     before = total_of(page.row, user)
-    page.submit()
+    page.leave()
     after = total_of(page.row, user)
 
     assert f"EUR {abs(after - before):,} {'more' if after > before else 'less'}" in headline(page)
@@ -44,7 +44,7 @@ def test_price_includes_the_discount_and_the_days(web, edited, alice):
 
 def test_price_includes_the_tasks_of_a_change(web, store, alice):
     row = store(start_change(sound()))
-    open_step(web, row, "nodes", nodes=4).apply()
+    open_step(web, row, "nodes", nodes=4).save()
     price(web, row, after_hours_rate="1500")
 
     page = open_step(web, row, "nodes", nodes=5).submit()
@@ -71,7 +71,7 @@ def test_keeping_hosts_adds_days_and_a_period_without_failover(web, store, alice
 
 
 def test_more_vms_change_the_price_of_every_option(web, edited, alice):
-    open_step(web, edited, "storage").apply(capacity="30")
+    open_step(web, edited, "storage").save(capacity="30")
     add_option(row=reloaded(edited), by=alice)
     price(web, edited)
     before = total_of(edited, alice, "B")

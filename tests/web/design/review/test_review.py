@@ -65,7 +65,7 @@ def test_review_explains_new_finding_when_hardware_stays_the_same(web, publish):
 
 
 def test_finding_on_more_or_fewer_nodes_is_neither_new_nor_resolved(web, edited):
-    open_step(web, edited, "certification").apply(nic_1_status="not_certified")
+    open_step(web, edited, "certification").save(nic_1_status="not_certified")
 
     more, fewer = (open_step(web, edited, "nodes").submit(server_1_count=each) for each in "42")
 
@@ -76,7 +76,7 @@ def test_finding_on_more_or_fewer_nodes_is_neither_new_nor_resolved(web, edited)
 
 @pytest.mark.parametrize(("status", "is_resolved"), [("certified", True), ("unknown", False)])
 def test_finding_is_resolved_only_by_an_answer(web, edited, status, is_resolved):
-    open_step(web, edited, "certification").apply(nic_1_status="not_certified")
+    open_step(web, edited, "certification").save(nic_1_status="not_certified")
 
     page = open_step(web, edited, "certification").submit(nic_1_status=status, nic_1_model="X710")
 
@@ -95,7 +95,7 @@ def test_blocker_is_not_called_a_risk(web, publish):
 def test_more_vms_that_fit_are_saved_at_once_and_can_be_undone(web, first_step):
     workload = first_step.submit()
     quantity = workload.name_of("Small: quantity")
-    workload.submit(**{quantity: "20"})
+    workload.leave(**{quantity: "20"})
 
     page = open_step(web, workload.row, "workload").submit(**{quantity: "22"})
 
@@ -118,7 +118,7 @@ def test_change_to_published_plan_needs_review(web, row, alice):
     ],
 )
 def test_history_says_which_answer_changed(web, row, step, typed, summary):
-    open_step(web, row, step).apply(**typed)
+    open_step(web, row, step).save(**typed)
 
     assert row.revisions.get(number=2).summary.endswith(summary)
 
@@ -253,7 +253,7 @@ def test_review_warns_only_once_of_a_move_from_intel_to_amd(web, publish):
 
     assert "1 new risk" in headline(page)
     assert any("must be shut down" in effect for effect in effects(page))
-    page.submit()
+    page.leave()
     assert "no new risks" in headline(one_more_node(web, row))
 
 

@@ -48,9 +48,7 @@ def field_of(page, question):
 
 def answer(page, question, value):
     """Save one answer, and return whether a review warned of a loss first."""
-    page = page.submit(**SHOWN_BY.get(page.step, {}), **{field_of(page, question): value})
-    assert (page.submit() if page.is_review else page).summary == []
-    return page.is_review
+    return page.save(**SHOWN_BY.get(page.step, {}), **{field_of(page, question): value})
 
 
 @pytest.fixture

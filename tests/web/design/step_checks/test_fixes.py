@@ -83,9 +83,9 @@ def test_fix_for_other_answers_is_not_applied(web, row, memory):
 
 def test_fix_keeps_what_a_colleague_saved_in_the_meantime(web, row):
     page = open_memory_fix(web, row)
-    open_step(web, row, "storage").apply(witness="cloud")
+    open_step(web, row, "storage").save(witness="cloud")
 
-    page.submit(APPLY)
+    page.leave(APPLY)
 
     assert (now(row).quorum.witness.type, faults(now(row))) == ("cloud", set())
 
@@ -103,7 +103,7 @@ def test_answers_for_a_published_plan_are_reviewed_with_the_fix(web, row, alice)
 def test_declined_fix_gives_way_to_the_next_best(web, row):
     page = open_memory_fix(web, row)
 
-    page.submit(buttons(page)[1]).submit(APPLY)
+    page.submit(buttons(page)[1]).leave(APPLY)
 
     plan = now(row)
     assert (plan.declined_changes, plan.nodes[0].memory_gib) == (("memory",), 256)

@@ -17,7 +17,7 @@ from planner.engine.schema import (
 )
 from planner.models import Plan as PlanRow
 from planner.web.parts.wizard_steps.steps import tasks_step
-from tests.web.design.pages import Page, open_step, text_of, visit
+from tests.web.design.pages import Page, open_step, skip_next_page, text_of, visit
 
 TASK_CONTROLS = "//*[@*[contains(., '/tasks/')]]"
 OWN_TASK = {"title": "Call the client", "minutes": "15", "downtime": "none"}
@@ -37,13 +37,22 @@ def open_form(web, row, name, **query):
     return visit(web, reverse(f"plan-tasks-{name}", args=[row.code]), **query)
 
 
-def press(page, label, **typed):
+def _post(page, label, typed, *, follow=False):
     buttons = page.tree.xpath("//button[not(@aria-hidden)]")
     (button,) = (each for each in buttons if label in text_of(each))
     form = next(button.iterancestors("form"))
     assert typed.keys() <= set(form.inputs.keys())
     data = dict(form.form_values()) | typed | {button.get("name", "save"): button.get("value", "")}
-    return Page(page.client, page.client.post(form.action, data, follow=True))
+    return page.client.post(form.action, data, follow=follow)
+
+
+def press(page, label, **typed):
+    return Page(page.client, _post(page, label, typed, follow=True))
+
+
+def save(page, label, **typed):
+    """Select a button that saves, and do not open the page that it leads to."""
+    skip_next_page(page.client, _post(page, label, typed))
 
 
 def messages(page, level):

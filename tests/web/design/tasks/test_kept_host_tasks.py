@@ -79,7 +79,7 @@ def test_refusal_links_to_the_step_that_remedies_it(web, store, build, answers, 
 
     page = page.follow(link)
     assert reason in page.checks[0][1]
-    page.apply(**remedy)
+    page.save(**remedy)
     assert change_plan(now(row)).keeps_hosts
 
 

@@ -27,6 +27,7 @@ from tests.web.design.tasks.editing import (
     migration,
     open_form,
     press,
+    save,
     select,
     stored,
 )
@@ -139,7 +140,7 @@ def test_removed_vm_is_named_and_the_other_choices_can_be_saved(web, row, alice)
     page = move(page, {"Mail": PILOT, "Db1": THIRD, "Db2": THIRD})
 
     assert "Mail" in page.summary[0]
-    press(page, UPDATE)
+    save(page, UPDATE)
     assert waves_of(stored(row))["wave-3"] == ("Db1", "Db2", "Web-1", "Web-2")
 
 
@@ -152,7 +153,7 @@ def test_stale_form_asks_again_and_undoes_nothing(web, row):
 
     assert page.summary
     assert waves_of(stored(row))["pilot"] == ("Wiki",)
-    press(page, UPDATE)
+    save(page, UPDATE)
     waves = list(waves_of(stored(row)).values())
     assert waves == [("Mail", "Wiki"), ("Web-1",), ("Db1", "Db2", "Web-2")]
     assert change_plan(stored(row)).find(SECOND).starts_on == date(2031, 4, 5)
@@ -192,7 +193,7 @@ def test_hundred_waves_are_shortened_searched_and_listed_in_one_select(web, stor
     assert "Web-57" not in page.follow("Show later waves").texts("//*[@id='tasks']")[0]
     page = move(page, {"Web-57": "on"})
     assert list(page.errors) == ["target"]
-    press(page, UPDATE, target=PILOT)
+    save(page, UPDATE, target=PILOT)
     assert waves_of(stored(row))["pilot"] == ("Web-57", "Wiki")
 
 
@@ -208,7 +209,7 @@ def test_viewer_sees_the_vms_without_controls(row, team, bob):
 
 def test_settings_are_checked_merged_and_lead_back(web, row):
     stale = open_form(web, row, "migration", **{"from": "move"})
-    press(open_form(web, row, "migration"), "Save", method="instant_recovery", rollback_days="0")
+    save(open_form(web, row, "migration"), "Save", method="instant_recovery", rollback_days="0")
 
     page = press(stale, "Save", max_vms_per_wave="0", vmware_ends_on="2031-06-30")
     assert list(page.errors) == ["max_vms_per_wave"]
@@ -228,7 +229,7 @@ def test_settings_are_checked_merged_and_lead_back(web, row):
 def test_new_cluster_links_to_its_closed_dates(web, store):
     row = store(quick_start({}))
 
-    press(select(web, row, "").follow("Dates"), "Save", holidays="DE", holiday_region="DE-BY")
+    save(select(web, row, "").follow("Dates"), "Save", holidays="DE", holiday_region="DE-BY")
 
     assert stored(row).work.holidays == "DE-BY"
 

@@ -18,7 +18,7 @@ from tests.web.build.progress import (
     without_first_node,
 )
 from tests.web.design.pages import visit
-from tests.web.design.tasks.editing import OWN_TASK, messages, open_form, press, select
+from tests.web.design.tasks.editing import OWN_TASK, messages, open_form, press, save, select
 
 pytestmark = pytest.mark.django_db
 FIRST, SECOND, THIRD = (f"visit_node.node-{number}" for number in (1, 2, 3))
@@ -80,14 +80,14 @@ def notes(row):
 def test_overwriting_replaces_only_the_conflicting_value(web, store, route, query, theirs, mine):
     row = store(**WORK)
     form = open_page(web, row, route, **query)
-    press(form, "Save", **theirs)
+    save(form, "Save", **theirs)
     their_work = now(row).work
 
     page = press(press(form, "Save", **mine), "Save")
 
     assert page.summary
     assert now(row).work == their_work
-    press(page, "Overwrite with my changes")
+    save(page, "Overwrite with my changes")
     (saved,) = open_page(web, row, route, **query).tree.xpath("//main//form[.//@name='version']")
     values = dict(saved.form_values())
     for name, value in (theirs | mine).items():
@@ -97,26 +97,26 @@ def test_overwriting_replaces_only_the_conflicting_value(web, store, route, quer
 def test_entry_that_was_changed_meanwhile_is_not_deleted_unseen(web, store):
     row = store(**WORK)
     form = open_form(web, row, "edit", key=FIRST)
-    press(form, "Save", note="Two risers")
+    save(form, "Save", note="Two risers")
 
     page = press(form, "Reset task")
 
     assert page.texts("//textarea") == ["Two risers"]
     page = press(page, "Save")
     assert notes(row) == {"HD-HV1": "Two risers"}
-    press(press(page, "Reset task"), "Reset task anyway")
+    save(press(page, "Reset task"), "Reset task anyway")
     assert notes(row) == {}
 
 
 def test_entry_that_was_deleted_meanwhile_returns_only_on_request(web, store):
     row = store(**WORK)
     form = open_form(web, row, "own", key=own_key(CALL))
-    press(form, "Delete task")
+    save(form, "Delete task")
 
     page = press(form, "Save", minutes="7")
 
     assert now(row).work.additions == ()
-    press(page, "Overwrite with my changes")
+    save(page, "Overwrite with my changes")
     assert [(task.text, task.minutes) for task in now(row).work.additions] == [(CALL.text, 7)]
 
 
@@ -132,7 +132,7 @@ def test_forms_and_links_follow_their_node_when_today_is_sorted(web, bob, store)
     correct_today(row, bob, reversed_nodes)
 
     for form, typed in forms:
-        press(form, "Save", **typed)
+        save(form, "Save", **typed)
 
     work = now(row).work
     assert notes(row) == {"HD-HV1": "Riser"}
@@ -148,7 +148,7 @@ def test_task_is_not_moved_past_another_neighbor_than_the_one_shown(web, bob, st
 
     assert messages(press(task_list, "Earlier"), "danger")
     assert now(row).work == OwnWork()
-    press(task_list, "Later")
+    save(task_list, "Later")
     assert [task.subject for task in change_plan(now(row)).tasks[1:3]] == ["HD-HV3", "HD-HV2"]
 
 
@@ -160,7 +160,7 @@ def test_edit_for_a_removed_node_comes_back_and_can_go_to_another_task(web, bob,
     page = press(form, "Save", note="Riser", downtime="all")
 
     assert now(row).work == OwnWork()
-    press(page, "Save", target=SECOND)
+    save(page, "Save", target=SECOND)
     assert notes(row) == {"HD-HV3": "Riser"}
     assert now(row).work.edits[0].downtime == "all"
 

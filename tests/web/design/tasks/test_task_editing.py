@@ -24,6 +24,7 @@ from tests.web.design.tasks.editing import (
     messages,
     open_form,
     press,
+    save,
     select,
     stored,
 )
@@ -47,7 +48,7 @@ def test_move_that_stops_vms_is_reported_and_can_be_undone(web, row):
     assert page.texts("//*[@class='board-title']") == ["During task 4: Upgrade HD-HV1"]
     assert "must stop during task 4" in messages(page, "warning")
     assert change_plan(stored(row)).downtime == "some"
-    press(page, "Undo")
+    save(page, "Undo")
     assert stored(row).work == OwnWork()
 
 
@@ -59,10 +60,10 @@ def test_forbidden_move_names_its_prerequisite_and_saves_nothing(web, row):
 
 
 def test_reset_keeps_notes_and_own_tasks(web, row):
-    press(open_form(web, row, "edit", key=LARGE_NODE), "Save task", note="Riser", minutes="45")
-    press(open_form(web, row, "own", after="validate"), "Save task", **OWN_TASK)
+    save(open_form(web, row, "edit", key=LARGE_NODE), "Save task", note="Riser", minutes="45")
+    save(open_form(web, row, "own", after="validate"), "Save task", **OWN_TASK)
 
-    press(press(select(web, row, LARGE_NODE), "Earlier"), "Reset all tasks")
+    save(press(select(web, row, LARGE_NODE), "Earlier"), "Reset all tasks")
 
     *tasks, own = change_plan(stored(row)).tasks
     suggested = change_plan(improved()).tasks
@@ -83,8 +84,8 @@ def test_two_people_keep_their_edits_of_different_tasks(web, row, bob):
     task_list = select(colleague, row, LARGE_NODE)
 
     for form, typed in forms:
-        press(form, "Save task", **typed)
-    press(task_list, "Earlier")
+        save(form, "Save task", **typed)
+    save(task_list, "Earlier")
 
     tasks = change_plan(stored(row)).tasks
     assert [task.note for task in tasks if task.note] == ["Theirs", "Mine"]
@@ -93,12 +94,12 @@ def test_two_people_keep_their_edits_of_different_tasks(web, row, bob):
 
 def test_conflicting_note_shows_both_texts(web, row, bob):
     mine = open_form(web, row, "edit", key=SMALL_NODE)
-    press(open_form(browser_of(bob), row, "edit", key=SMALL_NODE), "Save task", note="Theirs")
+    save(open_form(browser_of(bob), row, "edit", key=SMALL_NODE), "Save task", note="Theirs")
 
     page = press(mine, "Save task", note="Mine")
 
     assert "Theirs" in " ".join(page.summary)
-    press(page, "Overwrite with my changes")
+    save(page, "Overwrite with my changes")
     assert [edit.note for edit in stored(row).work.edits] == ["Mine"]
 
 
@@ -131,13 +132,13 @@ def test_own_task_keeps_its_key_when_it_is_reworded_and_moved(web, row):
     page = press(select(web, row, SMALL_NODE).follow("Add a task"), "Save task", **OWN_TASK)
     key = change_plan(stored(row)).tasks[4].key
 
-    press(page.follow("Edit"), "Save task", title="Call Dana", after="prepare")
-    press(open_form(web, row, "own", after="validate"), "Save task", **OWN_TASK)
+    save(page.follow("Edit"), "Save task", title="Call Dana", after="prepare")
+    save(open_form(web, row, "own", after="validate"), "Save task", **OWN_TASK)
 
     change = change_plan(stored(row))
     assert (change.find(key).number, change.find(key).title) == (2, "Call Dana")
     assert change.tasks[-1].title == "Call the client"
-    press(open_form(web, row, "own", key=key), "Delete task")
+    save(open_form(web, row, "own", key=key), "Delete task")
     assert [task.number for task in change_plan(stored(row)).tasks if task.is_own] == [7]
 
 
@@ -147,7 +148,7 @@ def test_window_groups_and_dates_the_tasks(web, row):
 
     assert page.texts("//h1") == ["Two Sundays, and no VM has to stop"]
     assert page.texts("//*[@class='task-period']")[2].startswith("Sunday 14 March 2027")
-    press(page.follow("Change the dates"), "Remove window")
+    save(page.follow("Change the dates"), "Remove window")
     assert stored(row).work == OwnWork()
 
 
@@ -160,7 +161,7 @@ def test_full_validation_is_left_out_only_with_a_reason(web, store):
     assert "reason" in press(form, "Leave out").errors
     page = press(form, "Leave out", reason="The plant never stops.")
     assert change_plan(stored(row)).downtime == "none"
-    press(page.follow("Edit or restore"), "Restore the test")
+    save(page.follow("Edit or restore"), "Restore the test")
     assert stored(row).work == OwnWork()
 
 
@@ -229,10 +230,10 @@ def test_new_note_stays_out_of_the_proposal_but_an_earlier_one_stays_in(web, sto
     def client_notes():
         return {task.client_note for task in change_plan(stored(row)).tasks if task.client_note}
 
-    press(open_form(web, row, "edit", key=LARGE_NODE), "Save task", minutes="45")
-    press(open_form(web, row, "edit", key=SMALL_NODE), "Save task", note="New")
-    press(select(web, row, LARGE_NODE), "Reset all tasks")
+    save(open_form(web, row, "edit", key=LARGE_NODE), "Save task", minutes="45")
+    save(open_form(web, row, "edit", key=SMALL_NODE), "Save task", note="New")
+    save(select(web, row, LARGE_NODE), "Reset all tasks")
     assert client_notes() == {"Earlier"}
 
-    press(open_form(web, row, "edit", key=SMALL_NODE), "Save task", note_in="proposal")
+    save(open_form(web, row, "edit", key=SMALL_NODE), "Save task", note_in="proposal")
     assert client_notes() == {"Earlier", "New"}

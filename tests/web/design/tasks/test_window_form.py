@@ -19,7 +19,7 @@ from tests.change_plan.own_work import with_work
 from tests.change_plan.running_clusters import more_memory, sound
 from tests.support.pages import form_data
 from tests.web.design.pages import Page
-from tests.web.design.tasks.editing import messages, open_form, press, stored
+from tests.web.design.tasks.editing import messages, open_form, press, save, stored
 
 WINDOW = {"days": "sunday", "starts": "6:00", "hours": "4", "first_day": "2027-03-01"}
 
@@ -173,7 +173,7 @@ def test_team_region_reaches_new_changes_and_is_suggested_for_older_ones(web, te
     assert stored(plan_change(row=first, plan=plan, by=alice)).work.holidays == "CH-ZH"
     assert stored(add_option(row=second, by=alice)).work.holidays == "CH-ZH"
     assert stored(older).work.holidays is None
-    press(open_form(web, older, "window"), "Save")
+    save(open_form(web, older, "window"), "Save")
     assert stored(older).work == OwnWork(holidays="CH-ZH")
 
 

@@ -23,7 +23,7 @@ from tests.support.exports import rvtools, vm_row
 from tests.support.projects import a_bare_project, release
 from tests.support.vm_imports import add_export
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("vm_lists_here")]
 VMS = tuple(
     Vm(name=name, count=count, vcpus=2, memory_gib=4, disks=(VmDisk(name="C", size_gib=gib),))
     for name, count, gib in (("Small", 40, 100), ("Medium", 16, 300), ("Large", 4, 1000))

@@ -35,7 +35,7 @@ EXPORT = rvtools(ROWS)
 
 
 @pytest.fixture
-def row(team, alice):
+def row(team, alice, vm_lists_here):
     plan = create_plan(team=team, plan=a_plan(), by=alice)
     return add_export(row=plan, by=alice, inventory=read_inventory(EXPORT), file_name="a.xlsx")
 

@@ -12,7 +12,7 @@ from planner.services.offers.options import add_option
 from planner.services.releases import release_plan
 from tests.support.pages import form_data
 from tests.support.stored import now
-from tests.web.design.pages import Page, browser_of, open_step, step_after, visit
+from tests.web.design.pages import Page, browser_of, open_step, skip_next_page, step_after, visit
 from tests.web.design.workload.importing import bring_in, upload
 
 NODES, VMS = "servers/nodes", "requirements/vms"
@@ -20,12 +20,17 @@ MORE_VMS = {"vms-0-count": "50"}
 
 
 def open_grid(web, row, tab):
-    """Open a grid, and return a function that saves it with some cells changed."""
+    """Open a grid, and return a function that saves it with some cells changed.
+
+    With ``follow``, that function returns the page that is shown next.
+    """
     url = f"/plans/{row.code}/{tab}/"
     shown = form_data(web.get(url))
 
-    def save(cells, *, is_saved=True):
-        response = web.post(url, shown | cells, follow=True)
+    def save(cells, *, is_saved=True, follow=False):
+        response = web.post(url, shown | cells, follow=follow)
+        if not follow:
+            return skip_next_page(web, response)
         assert bool(response.redirect_chain) is is_saved
         return Page(web, response)
 
@@ -53,7 +58,7 @@ def message(page):
 def test_addresses_avoid_the_dns_servers_as_in_an_unedited_plan(web, row):
     open_grid(web, row, NODES)({"nodes-1-memory_gib": "512"})
 
-    open_step(web, row, "addresses").apply(
+    open_step(web, row, "addresses").save(
         subnet="192.168.1.0/24", dns_servers="192.168.1.10, 192.168.1.11"
     )
 
@@ -80,7 +85,7 @@ def test_new_node_continues_the_addresses_and_the_review_lists_networks_and_port
     save({save.cell_with(f"10.0.0.{11 + n}"): f"10.0.0.{51 + n}" for n in range(4)})
 
     review = open_step(web, row).submit(nodes_other="5", storage="iscsi")
-    review.submit("Apply")
+    review.leave("Apply")
 
     assert lan_addresses(row) == [f"10.0.0.{51 + n}" for n in range(5)]
     assert review.texts("//h2[.='Design']/../p") == [
@@ -111,7 +116,7 @@ def test_first_answers_need_no_review_after_an_edit_in_a_grid(web, row):
 def test_dns_servers_reach_the_lan_after_an_edit_in_a_grid(web, row):
     open_grid(web, row, NODES)({"nodes-1-memory_gib": "512"})
 
-    open_step(web, row, "addresses").apply(dns_servers="10.9.9.9")
+    open_step(web, row, "addresses").save(dns_servers="10.9.9.9")
 
     assert now(row).networks[0].dns_servers == now(row).directory.dns_servers == ("10.9.9.9",)
 
@@ -148,7 +153,7 @@ def test_other_options_are_resized_for_a_workload_that_was_changed_in_the_grid(w
 
 
 def test_save_says_what_followed_and_undo_takes_all_of_it_back(web, row):
-    page = open_grid(web, row, VMS)(MORE_VMS)
+    page = open_grid(web, row, VMS)(MORE_VMS, follow=True)
     assert "Memory per node went from 384 to 512 GiB." in message(page)
 
     web.post(reverse("plan-undo", args=[row.code]), {"version": 2})
@@ -175,7 +180,7 @@ def test_cleared_cell_gets_its_suggestion_back(web, row):
 def test_answer_can_be_handed_back_in_the_wizard(web, store, answer, step, typed):
     row = store(quick_start({"storage": "iSCSI"} | answer))
 
-    open_step(web, row, step).apply(**typed)
+    open_step(web, row, step).save(**typed)
 
     assert now(row) == quick_start({"storage": "iSCSI"})
 
@@ -183,7 +188,7 @@ def test_answer_can_be_handed_back_in_the_wizard(web, store, answer, step, typed
 def test_cleared_card_speed_is_suggested_again(web, store):
     row = store(quick_start({"nics": "4 x 10"}))
 
-    open_step(web, row, "networking").apply(card_1_speed="", card_2_speed="")
+    open_step(web, row, "networking").save(card_1_speed="", card_2_speed="")
 
     assert [nic.speed_gbps for nic in now(row).nodes[0].nics] == [25] * 4
     assert now(row).assumed == quick_start({}).assumed
@@ -192,7 +197,7 @@ def test_cleared_card_speed_is_suggested_again(web, store):
 def test_published_plan_offers_what_would_follow(web, row, alice):
     release_plan(row=row, by=alice, status="approval")
 
-    review = open_grid(web, row, VMS)(MORE_VMS).follow("Review suggested changes")
+    review = open_grid(web, row, VMS)(MORE_VMS, follow=True).follow("Review suggested changes")
     assert (now(row).vms[0].count, memory(row)) == (50, [384] * 3)
     web.post(review.url, {"version": 1})
     assert memory(row) == [384] * 3
@@ -207,7 +212,7 @@ def test_published_option_is_not_resized_from_the_wizard_of_another(web, row, al
     release_plan(row=row, by=alice, status="approval")
     step = open_step(web, option, "workload")
 
-    step.apply(**{name: "50" for name, value in step.answers.items() if value == "30"})
+    step.save(**{name: "50" for name, value in step.answers.items() if value == "30"})
 
     assert (now(row).vms[0].count, memory(row), memory(option)) == (50, [384] * 3, [512] * 3)
     assert PlanRow.objects.get(pk=row.pk).held_since
@@ -247,7 +252,7 @@ def test_two_typed_values_still_conflict(web, row, bob):
     save = open_grid(web, row, NODES)
     open_grid(browser_of(bob), row, NODES)({"nodes-1-memory_gib": "512"})
 
-    page = save({"nodes-1-memory_gib": "1024"}, is_saved=False)
+    page = save({"nodes-1-memory_gib": "1024"}, is_saved=False, follow=True)
 
     assert len(page.tree.xpath("//input[starts-with(@name, 'choice:')][@value='mine']")) == 1
 
@@ -288,7 +293,7 @@ def test_removing_the_same_nics_in_the_grid_gives_the_layout_of_the_wizard(web, 
 
 def test_cables_of_a_colleagues_new_node_leave_a_removed_switch(web, row, bob):
     save = open_grid(web, row, "networks/switches")
-    open_step(browser_of(bob), row, "nodes").apply(nodes="4")
+    open_step(browser_of(bob), row, "nodes").save(nodes="4")
 
     save({"switches-1-gone": "1", "take-references": "1"})
 
@@ -299,7 +304,7 @@ def test_edit_reaches_a_node_that_a_colleague_renamed(web, row, bob):
     save = open_grid(web, row, NODES)
     open_grid(browser_of(bob), row, NODES)({"nodes-0-name": "FAB01"})
 
-    page = save({"nodes-0-memory_gib": "1024"})
+    page = save({"nodes-0-memory_gib": "1024"}, follow=True)
 
     assert (now(row).nodes[0].name, memory(row)[0]) == ("FAB01", 1024)
     assert "Accepted findings" not in message(page)

@@ -61,7 +61,7 @@ def test_wizard_gives_the_same_storage_as_an_answer_file(web, store):
     row = store(running_cluster())
     page = open_step(web, row, "storage").submit("Remove volume 2")
 
-    page.apply(
+    page.save(
         volume_1_name="Data", volume_1_size="4", volume_1_free="8%", array_free="0", mpio="no"
     )
 
@@ -84,7 +84,7 @@ def test_free_space_comes_back_in_its_rounder_unit(free, shown):
 def test_free_percentage_applies_to_a_corrected_size(web, store):
     row = store(running_cluster(volumes={"Data": "4000 GiB, 8% free"}))
 
-    open_step(web, row, "storage").apply(volume_1_size="5000 GiB")
+    open_step(web, row, "storage").save(volume_1_size="5000 GiB")
 
     assert volumes(now(row)) == [("Data", 5000, 4600)]
 
@@ -93,7 +93,7 @@ def test_untouched_cells_keep_their_exact_values(web, store):
     row = store(running_cluster(volumes={"A": "4096 GiB, 1111 GiB free"}))
     page = open_step(web, row, "storage").submit("Add a volume")
 
-    page.apply(volume_1_name="Data1", volume_2_size="1 TiB")
+    page.save(volume_1_name="Data1", volume_2_size="1 TiB")
 
     assert volumes(now(row)) == [("Data1", 4096, 2985), ("Data2", 1024, None)]
 
@@ -145,10 +145,10 @@ def test_switch_answers_come_and_go_with_the_ownership(web, row):
         return {(switch.model, switch.port_speed_gbps) for switch in now(row).switches}
 
     page = open_step(web, row, "networking")
-    page.apply(owns_switches="on", switch_model="N24", switch_speed="10")
+    page.save(owns_switches="on", switch_model="N24", switch_speed="10")
     assert described() == {("N24", 10)}
 
-    open_step(web, row, "networking").apply(owns_switches="")
+    open_step(web, row, "networking").save(owns_switches="")
     assert described() == {(None, None)}
 
 
@@ -159,13 +159,13 @@ def test_lan_and_storage_switches_have_their_own_owners(web, store, answers):
     def owned():
         return [bool(switch.owned) for switch in now(row).switches]
 
-    open_step(web, row, "networking").apply(owns_switches="on")
+    open_step(web, row, "networking").save(owns_switches="on")
     assert owned() == [True, True, False, False]
-    open_step(web, row, "networking").apply(new_storage_switch_model="G620")
+    open_step(web, row, "networking").save(new_storage_switch_model="G620")
     assert [line.quantity for line in purchases(now(row)) if "G620" in line.item] == [2]
 
     page = open_step(web, row, "networking")
-    page.apply(owns_switches="", owns_storage_switches="on", storage_switch_model="300")
+    page.save(owns_switches="", owns_storage_switches="on", storage_switch_model="300")
     assert owned() == [False, False, True, True]
     assert [switch.model for switch in now(row).switches] == [None, None, "300", "300"]
     assert all(switch.owned for switch in quick_start(answers | {"owned": ["switches"]}).switches)
@@ -174,7 +174,7 @@ def test_lan_and_storage_switches_have_their_own_owners(web, store, answers):
 def test_storage_switches_that_are_added_beside_an_owned_lan_are_new(web, store):
     row = store(quick_start({"owned": ["switches"]}))
 
-    open_step(web, row, "networking").apply(switches="4")
+    open_step(web, row, "networking").save(switches="4")
 
     assert [bool(switch.owned) for switch in now(row).switches] == [True, True, False, False]
 
@@ -182,6 +182,6 @@ def test_storage_switches_that_are_added_beside_an_owned_lan_are_new(web, store)
 def test_single_internet_line_is_saved(web, store):
     row = store(quick_start({"rooms": 2}))
 
-    open_step(web, row, "storage").apply(internet_lines="1")
+    open_step(web, row, "storage").save(internet_lines="1")
 
     assert now(row).quorum.witness.internet_at_each_site is False

@@ -25,8 +25,8 @@ def row(team, alice, bob, mallory):
 
 def test_wizard_names_the_author_of_each_conflicting_answer(web, row, bob, mallory):
     one_answer, two_answers = (open_step(web, row, "addresses") for _ in range(2))
-    open_step(browser_of(bob), row, "addresses").apply(domain="bob.example")
-    open_step(browser_of(mallory), row, "addresses").apply(cluster_name="MAL-CL1")
+    open_step(browser_of(bob), row, "addresses").save(domain="bob.example")
+    open_step(browser_of(mallory), row, "addresses").save(cluster_name="MAL-CL1")
 
     (first,) = one_answer.submit(domain="alice.example").summary
     (second,) = two_answers.submit(domain="alice.example", cluster_name="ALI-CL1").summary

@@ -35,11 +35,13 @@ def test_design_gives_the_plan_of_its_answer_file_and_reopens_as_entered(web, fi
 
     plan = snapshot(row)
     assert differences(plan, name) == []
+    networking = open_step(web, row, "networking")
     for slug, typed in DESIGNS[name].items():
-        page = open_step(web, row, slug)
+        page = networking if slug == "networking" else open_step(web, row, slug)
         shown = page.values | {"traffic": checked_traffic(page)}
         assert {each: shown[each] for each in typed} == typed
-        assert page.submit().row.version == row.version
+        page.leave()
+        assert page.row.version == row.version
     nodes = row.nodes.values_list("name", "processor_vendor", "memory_gib", "owned")
     assert list(nodes) == [(e.name, e.processor.vendor, e.memory_gib, e.owned) for e in plan.nodes]
     nics = Nic.objects.filter(node=row.nodes.first())
@@ -48,9 +50,7 @@ def test_design_gives_the_plan_of_its_answer_file_and_reopens_as_entered(web, fi
         {"storage" if e.traffic in ("iscsi", "smb") else e.traffic for e in nic.roles.all()}
         for nic in nics
     ]
-    assert roles == [
-        set(each.split()) for each in checked_traffic(open_step(web, row, "networking"))
-    ]
+    assert roles == [set(each.split()) for each in checked_traffic(networking)]
 
 
 def test_mixed_processors_keep_the_nodes_step_marked(web, store):

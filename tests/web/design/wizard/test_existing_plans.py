@@ -17,11 +17,13 @@ from planner.services.offers.first_offer import create_first_offer
 from planner.services.offers.options import add_option
 from planner.web.parts.wizard_steps.hardware_models import models_of
 from tests.support.builders import EXAMPLES
-from tests.support.generated import EXHAUSTIVE
+from tests.support.generated import EXHAUSTIVE, select_cases
 from tests.support.stored import now
 from tests.web.design.pages import STEPS, example, open_step, step_after
 
 NAMES = sorted(each.stem for each in EXAMPLES.glob("*.json"))
+# The steps treat these like the other iSCSI examples.
+SIMILAR = {"article-3nic-iscsi", "iscsi-2node-2025"}
 
 
 def with_nodes(plan, place, value):
@@ -66,19 +68,25 @@ def changes(page, plan):
     return {}, plan  # This includes Networking, where any change is a redesign.
 
 
-@pytest.mark.parametrize("name", NAMES)
+@pytest.mark.parametrize("name", select_cases(NAMES, exhaustive_only=SIMILAR))
 def test_one_change_per_step_takes_effect_and_changes_nothing_else(web, store, monkeypatch, name):
     if name == "broken-everything" and not EXHAUSTIVE:
         # With this many faults, each step would take seconds to find out which ones have a fix.
         monkeypatch.setattr("planner.web.design.step_checks.fixes.MAX_SEARCHED_FAULTS", 0)
     row = store(example(name))
-    assert open_step(web, row).submit().row.version == 1
+    all_steps = open_step(web, row)
+    all_steps.leave()
+    assert all_steps.row.version == 1
+    if name != "broken-everything":  # Its advice takes seconds, and the checks' tests open it.
+        assert open_step(web, row, "build-plan").step == "build-plan"
 
     page = open_step(web, row, "project")
     for step in STEPS:
         typed, expected = changes(page, now(row))
-        # The next page would search for the recommended changes, which have their own tests.
-        page = page.apply("Back" if step == STEPS[-1] else "", **typed)
+        if step == STEPS[-1]:
+            page.save(**typed)
+        else:
+            page = page.apply(**typed)
         assert now(row) == expected, step
 
 
@@ -118,7 +126,7 @@ def test_redesign_is_saved_only_after_its_review(web, publish, name, step, typed
 
 
 def test_redesign_keeps_manual_edits_and_assumptions(web, edited):
-    open_step(web, edited, "nodes").apply(server_1_count="4")
+    open_step(web, edited, "nodes").save(server_1_count="4")
 
     saved = now(edited)
     assert (len(saved.nodes), saved.host.time_source) == (4, "ntp.fabrikam.com")
@@ -131,7 +139,7 @@ def test_redesign_keeps_manual_edits_and_assumptions(web, edited):
 def test_servers_of_example_can_be_sized_for_the_workload(web, store):
     row = store(example("iscsi-6node-2022"))
 
-    open_step(web, row, "nodes").apply(servers="sized")
+    open_step(web, row, "nodes").save(servers="sized")
 
     assert open_step(web, row, "nodes").values["servers"] == "sized"
 

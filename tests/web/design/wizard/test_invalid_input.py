@@ -91,7 +91,7 @@ def test_conflict_with_answer_of_another_step_names_that_step(web, store):
 def test_hidden_fields_are_ignored(web, row):
     """A user can type into a field, and then select a choice that hides it."""
     page = open_step(web, row, "nodes").submit(server_1_product="Dell R660", server_1_memory="much")
-    page.submit(array="Dell ME5", capacity="lots", **POOL)
+    page.leave(array="Dell ME5", capacity="lots", **POOL)
 
     assert now(row) == quick_start({"storage": "S2D"})
 
@@ -99,7 +99,11 @@ def test_hidden_fields_are_ignored(web, row):
 def test_invalid_value_that_plan_already_has_does_not_block_next(web, store):
     row = store(example("broken-everything"))
 
-    assert open_step(web, row).apply(title="Still broken").row.title == "Still broken"
+    page = open_step(web, row)
+
+    page.save(title="Still broken")
+
+    assert page.row.title == "Still broken"
 
 
 def test_live_update_explains_invalid_input(web, row):
@@ -129,7 +133,7 @@ def test_input_for_new_plan_survives_session_expiry(request, alice, start):
 
 def test_recovered_input_is_explained_and_keeps_what_was_saved_meanwhile(web, row, alice):
     before = open_step(web, row, "addresses")
-    before.submit(domain="corp.contoso.com")
+    before.leave(domain="corp.contoso.com")
 
     page = after_session_expiry(before, alice, vlan="ten", cluster_name="HVC")
 

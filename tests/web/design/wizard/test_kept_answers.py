@@ -41,7 +41,7 @@ def test_uncertified_array_without_a_model_stays_so_until_it_is_removed(web, sto
     row = store(quick_start({"certification": "array not certified"}))
 
     for storage in ("fibre_channel", "smb", "iscsi"):
-        open_step(web, row, "storage").apply(storage=storage)
+        open_step(web, row, "storage").save(storage=storage)
 
     assert now(row).storage.arrays[0].certification.status == "not_certified"
     review = open_step(web, row, "storage").submit(storage="storage_spaces_direct")

@@ -51,7 +51,7 @@ def test_new_servers_are_ordered_whole_whatever_today_lists(web, store, model):
     row = store(today(model))
 
     page = open_step(web, row, "nodes")
-    page.apply(server_1_origin="new", server_1_product=R660, server_1_memory="512")
+    page.save(server_1_origin="new", server_1_product=R660, server_1_memory="512")
 
     assert (ordered(row), retired(row)) == (["HV4", "HV5", "HV6"], ["HV1", "HV2", "HV3"])
     assert {(node.model, node.memory_gib) for node in now(row).nodes} == {("PowerEdge R660", 512)}
@@ -67,7 +67,7 @@ def test_model_of_kept_servers_orders_nothing_and_says_so(web, store):
     page = open_step(web, row, "nodes")
 
     assert "select New" in page.type(server_1_product=R660).text
-    page.apply(server_1_product=R660)
+    page.save(server_1_product=R660)
 
     assert [node.replacement for node in now(row).nodes] == [False] * 3
     assert ordered(row) == []
@@ -78,7 +78,7 @@ def test_stored_change_shows_and_keeps_what_its_models_implied(web, store):
     page = open_step(web, row, "nodes")
     assert page.values["server_1_origin"] == "new"
 
-    page.apply(server_1_product="")
+    page.save(server_1_product="")
 
     assert ordered(row) == ["HV1", "HV2", "HV3"]
 
@@ -89,7 +89,7 @@ def test_added_node_has_a_row_of_its_own(web, store, model):
     page = open_step(web, row, "nodes")
     assert (page.values["server_1_origin"], page.values["server_2_origin"]) == ("kept", "new")
 
-    page.apply(server_2_product=R660, server_2_processor="Xeon Gold 6526Y", server_2_cores="")
+    page.save(server_2_product=R660, server_2_processor="Xeon Gold 6526Y", server_2_cores="")
 
     assert ordered(row) == ["HV4"]
     assert [node.processor.model for node in now(row).nodes] == [None] * 3 + ["Xeon Gold 6526Y"]
@@ -102,7 +102,7 @@ def test_one_server_can_be_replaced_or_upgraded(web, store, origin, last_node, e
     row = store(today(R640))
     page = open_step(web, row, "nodes").submit("Add a different server")
 
-    page.apply(server_1_count="2", server_2_origin=origin, server_2_memory="512")
+    page.save(server_1_count="2", server_2_origin=origin, server_2_memory="512")
 
     node = now(row).nodes[-1]
     assert (node.name, node.memory_gib, retired(row)) == (last_node, 512, expected)
@@ -111,13 +111,13 @@ def test_one_server_can_be_replaced_or_upgraded(web, store, origin, last_node, e
 
 def test_quantities_move_servers_between_kept_and_new(web, store):
     row = store(replace_servers(today(R640), ["HV3"]))
-    open_step(web, row, "nodes").apply(server_2_product=R660)
+    open_step(web, row, "nodes").save(server_2_product=R660)
 
-    open_step(web, row, "nodes").apply(server_1_count="1", server_2_count="2")
+    open_step(web, row, "nodes").save(server_1_count="1", server_2_count="2")
     assert retired(row) == ["HV2", "HV3"]
     assert [node.model[-4:] for node in now(row).nodes] == ["R640", "R660", "R660"]
 
-    open_step(web, row, "nodes").apply(server_1_count="3", server_2_count="1")
+    open_step(web, row, "nodes").save(server_1_count="3", server_2_count="1")
     assert (retired(row), len(ordered(row))) == ([], 1)
 
 
@@ -139,7 +139,7 @@ def test_impossible_kept_row_is_refused_beside_its_field(web, store, typed, fiel
 def test_one_option_replaces_the_servers_and_the_array(web, store):
     row = store(replace_servers(today()))
 
-    open_step(web, row, "storage").apply(array_origin="new", array="Dell ME5024", capacity="40")
+    open_step(web, row, "storage").save(array_origin="new", array="Dell ME5024", capacity="40")
 
     assert ordered(row) == ["HV4", "HV5", "HV6", "SAN02"]
     values = open_step(web, row, "storage").values
@@ -148,10 +148,10 @@ def test_one_option_replaces_the_servers_and_the_array(web, store):
 
 def test_kept_array_cannot_become_a_file_server(web, store):
     row = store(today())
-    open_step(web, row, "storage").apply(capacity="40")
+    open_step(web, row, "storage").save(capacity="40")
     assert now(row).storage.arrays[0].replacement is False
 
-    open_step(web, row, "storage").apply(storage="smb")
+    open_step(web, row, "storage").save(storage="smb")
 
     assert retired(row) == ["SAN01"]
 
@@ -159,7 +159,7 @@ def test_kept_array_cannot_become_a_file_server(web, store):
 def test_each_set_of_switches_has_its_own_answer(web, store):
     row = store(with_value(today(), "switches/*/model", "Old 24"))
 
-    open_step(web, row, "networking").apply(storage_switch_origin="new")
+    open_step(web, row, "networking").save(storage_switch_origin="new")
 
     assert ordered(row) == ["STOR-A", "STOR-B"]
     assert [switch.model for switch in now(row).switches] == ["Old 24", "Old 24", None, None]
@@ -169,23 +169,23 @@ def test_model_of_new_switches_is_ordered_and_leaves_kept_ones_alone(web, store)
     row = store(with_value(today(), "switches/*/model", "Old 24"))
 
     page = open_step(web, row, "networking")
-    page.apply(switch_origin="new", new_switch_model="New 48", new_storage_switch_model="Unused")
+    page.save(switch_origin="new", new_switch_model="New 48", new_storage_switch_model="Unused")
 
     assert [switch.model for switch in now(row).switches] == ["New 48"] * 2 + ["Old 24"] * 2
     assert {piece.model: count for piece, count in pieces(now(row)).items()} == {"New 48": 2}
     page = open_step(web, row, "networking")
     assert page.values["new_switch_model"] == "New 48"
-    page.apply(new_switch_model="Old 24")
+    page.save(new_switch_model="Old 24")
     assert ordered(row) == ["LAN-A", "LAN-B"]
 
 
 def test_keeping_everything_again_leaves_nothing_to_change(web, store):
     row = store(today(R640))
     fields = ("server_1_origin", "array_origin", "switch_origin", "storage_switch_origin")
-    open_step(web, row).apply(**dict.fromkeys(fields, "new"), server_1_product=R660, array="ME5024")
+    open_step(web, row).save(**dict.fromkeys(fields, "new"), server_1_product=R660, array="ME5024")
     assert len(retired(row)) == 8
 
-    open_step(web, row).apply(**dict.fromkeys(fields, "kept"))
+    open_step(web, row).save(**dict.fromkeys(fields, "kept"))
 
     assert planned_values(now(row)) == []
 
@@ -222,7 +222,7 @@ def test_review_describes_a_replacement_and_no_upgrade(
 
 def test_kept_array_is_replaced_once_the_api_marks_it_as_a_purchase(web, store):
     row = store(today())
-    open_step(web, row, "storage").apply(capacity="40")
+    open_step(web, row, "storage").save(capacity="40")
 
     plan = with_marked_replacements(now(row), with_value(now(row), "storage/arrays/*/owned", False))
 
@@ -234,6 +234,6 @@ def test_kept_brings_back_all_servers_as_they_are_although_fewer_replaced_them(w
     row = store(apply_request(cluster, ChangeRequest(frozenset({"servers"}))))
     assert len(ordered(row)) == 3
 
-    open_step(web, row, "nodes").apply(server_1_origin="kept")
+    open_step(web, row, "nodes").save(server_1_origin="kept")
 
     assert planned_values(now(row)) == []

@@ -21,7 +21,7 @@ def test_typed_processor_gives_its_cores(web, row, processor, cores):
     page = open_step(web, row, "nodes")
 
     live = page.type(servers="known", server_1_processor=processor)
-    page.apply(servers="known", server_1_processor=processor)
+    page.save(servers="known", server_1_processor=processor)
 
     assert live.suggested["server_1_cores"] == str(cores)
     assert f"{cores} cores" in live.texts(NOTE)[0]
@@ -30,13 +30,13 @@ def test_typed_processor_gives_its_cores(web, row, processor, cores):
 
 
 def test_unknown_processor_is_saved_and_its_cores_are_asked(web, row):
-    open_step(web, row, "nodes").apply(servers="known", server_1_processor="Xeon Gold 6999Z")
+    open_step(web, row, "nodes").save(servers="known", server_1_processor="Xeon Gold 6999Z")
 
     page = open_step(web, row, "nodes")
     assert page.suggested["server_1_cores"] == ""
     assert "enter its cores" in page.texts(NOTE)[0]
 
-    page.apply(server_1_cores="28")
+    page.save(server_1_cores="28")
     assert now(row).nodes[0].processor.cores == 56
 
 
@@ -69,7 +69,7 @@ def test_array_model_of_another_type_is_questioned(web, row):
     page = open_step(web, row, "storage").submit(array="Northwind 200 16Gb Fibre Channel")
     assert list(page.errors) == ["array"]
 
-    page.apply(storage="fibre_channel")
+    page.save(storage="fibre_channel")
     assert now(row).storage.arrays[0].model == "Northwind 200 16Gb Fibre Channel"
 
 
@@ -78,7 +78,7 @@ def test_nas_gets_one_controller_unless_two_are_selected(web, row, selection, ex
     page = open_step(web, row, "storage").submit("Check", array="Synology DS1821+")
     assert page.values["controllers"] == "1"
 
-    page.apply(**selection)
+    page.save(**selection)
     assert controllers(now(row)) == expected
 
 
@@ -89,7 +89,7 @@ def test_active_passive_model_gets_a_standby_controller_unless_two_are_selected(
     page = open_step(web, row, "storage").submit("Check", array="Synology SA3400D")
     assert page.values["controllers"] == "standby"
 
-    page.apply(**selection)
+    page.save(**selection)
 
     array = now(row).storage.arrays[0]
     assert array.standby_controller == expected
@@ -101,19 +101,19 @@ def test_active_passive_model_gets_a_standby_controller_unless_two_are_selected(
 def test_suggested_controllers_follow_a_corrected_model(web, row, model, is_saved):
     page = open_step(web, row, "storage").submit("Check", array=model)
     if is_saved:
-        page.apply()
+        page.save()
         page = open_step(web, row, "storage")
 
     page = page.submit("Check", array="Dell ME5024")
     assert page.values["controllers"] == "2"
 
-    page.apply()
+    page.save()
     assert (controllers(now(row)), now(row).storage.arrays[0].standby_controller) == (2, None)
 
 
 def test_selected_controllers_outlast_a_corrected_model(web, row):
     page = open_step(web, row, "storage").submit("Check", controllers="standby")
 
-    page.submit("Check", array="Synology DS1821+").apply()
+    page.submit("Check", array="Synology DS1821+").save()
 
     assert now(row).storage.arrays[0].standby_controller == "B"

@@ -33,7 +33,7 @@ def test_next_alone_gives_sound_plan_whose_defaults_are_assumptions(first_step):
 
 
 def test_entered_answer_is_no_longer_an_assumption(web, row):
-    open_step(web, row, "addresses").submit(domain="corp.contoso.com")
+    open_step(web, row, "addresses").leave(domain="corp.contoso.com")
 
     assumed = assumed_places(now(row))
     assert "directory/domain" not in assumed
@@ -232,7 +232,7 @@ def test_answer_that_equals_another_teams_default_is_kept(team, other_team, one_
 def test_first_workload_is_recorded_in_full_and_later_ones_as_a_difference(web, row):
     for quantity in ("52", "50"):
         page = open_step(web, row, "workload")
-        page.apply(**{page.name_of("Small: quantity"): quantity})
+        page.save(**{page.name_of("Small: quantity"): quantity})
 
     later, first, *_ = row.revisions.values_list("summary", flat=True)
     assert (first, later) == ("Wizard: 60 VMs", "Wizard: 2 fewer VMs")

@@ -15,7 +15,7 @@ from planner.web.design.workload.vm_totals import estimate_vcpus
 from tests.support.stored import now
 from tests.web.design.pages import EXPORT, open_step
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("vm_lists_here")]
 
 
 @pytest.fixture

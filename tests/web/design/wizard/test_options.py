@@ -47,7 +47,7 @@ def test_save_as_option_leaves_plan_unchanged(web, edited, from_review):
 
 def test_new_option_includes_what_colleague_saved_meanwhile(web, row, bob):
     page = open_step(web, row, "storage")
-    open_step(browser_of(bob), row, "addresses").submit(domain="corp.contoso.com")
+    open_step(browser_of(bob), row, "addresses").leave(domain="corp.contoso.com")
 
     saved = now(page.submit("Save as option B", **POOL).row)
 
@@ -94,7 +94,7 @@ def test_vm_change_keeps_vm_that_only_the_other_option_has(web, row, option, ali
     vms = (*plan.vms, replace(plan.vms[-1], name="Edited"))
     save_plan(row=option, plan=replace(plan, vms=vms), version=option.version, by=mallory)
 
-    review.submit("Apply")
+    review.leave("Apply")
 
     assert vm_counts(row) == [43, 45]
 

@@ -53,7 +53,7 @@ def test_kept_host_has_its_memory_today_and_afterward(web, store):
         ({"host_1_memory": 192}, (192, 192, "384")),
         ({"host_1_planned_memory": ""}, (192, 0, "")),
     ):
-        open_step(web, row, "nodes").apply(**typed)
+        open_step(web, row, "nodes").save(**typed)
 
         ((host, node),) = kept_hosts(now(row))
         shown = open_step(web, row, "nodes").values["host_1_planned_memory"]
@@ -70,8 +70,8 @@ def test_memory_afterward_must_add_to_a_known_amount(web, store, today):
 
 
 def test_new_cluster_asks_for_the_model_of_its_switches(web, row):
-    open_step(web, row, "networking").apply(switches=1, new_switch_model="Dell S5224F-ON")
-    open_step(web, row, "networking").apply(switches=2)
+    open_step(web, row, "networking").save(switches=1, new_switch_model="Dell S5224F-ON")
+    open_step(web, row, "networking").save(switches=2)
 
     assert [switch.model for switch in now(row).switches] == ["Dell S5224F-ON"] * 2
 
@@ -80,7 +80,7 @@ def test_planned_change_adds_a_volume_as_large_as_the_stated_space(web, planned)
     page = open_step(web, planned, "storage")
     assert "6.91 TiB" in page.text
 
-    page.submit("Add a volume").apply(volume_2_name="Archive", volume_2_size="6.91")
+    page.submit("Add a volume").save(volume_2_name="Archive", volume_2_size="6.91")
 
     plan = now(planned)
     assert plan.volume_by_name["archive"].size_gib == 7076
@@ -90,7 +90,7 @@ def test_planned_change_adds_a_volume_as_large_as_the_stated_space(web, planned)
 
 
 def test_larger_volume_in_a_planned_change_keeps_its_used_space(web, planned):
-    open_step(web, planned, "storage").apply(volume_1_size="5")
+    open_step(web, planned, "storage").save(volume_1_size="5")
 
     volume = now(planned).volume_by_name["volume1"]
     assert (volume.size_gib, volume.used_gib) == (5120, 3072)

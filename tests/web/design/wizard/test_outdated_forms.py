@@ -43,7 +43,7 @@ def test_form_is_shown_again_with_all_its_answers_after_an_upgrade(web, edited, 
 
     assert has_notice(again)
     assert (again.answers, left_over(again)) == (page.answers, [])
-    assert not has_notice(again.submit())
+    again.leave()
 
 
 def test_change_that_was_reviewed_before_an_upgrade_is_reviewed_again(web, edited, upgrade):
@@ -55,7 +55,7 @@ def test_change_that_was_reviewed_before_an_upgrade_is_reviewed_again(web, edite
 
     assert second_review.is_review
     assert now(edited).storage.type == "iscsi"
-    second_review.submit()
+    second_review.leave()
     assert now(edited).storage.type == "fibre_channel"
 
 
@@ -80,7 +80,7 @@ def test_live_checks_are_refused_for_an_outdated_form(web, row, upgrade):
 
 
 def test_answers_that_moved_to_another_step_are_kept(web, row):
-    post_outdated(web, row, "networking", {"dns_servers": "10.0.0.53"}).apply()
+    post_outdated(web, row, "networking", {"dns_servers": "10.0.0.53"}).save()
 
     assert open_step(web, row, "addresses").answers["dns_servers"] == "10.0.0.53"
     assert is_assumed(now(row), "directory", "domain")
@@ -105,7 +105,7 @@ def test_certification_is_not_applied_to_rows_that_were_regrouped(web, store):
 
 def test_outdated_form_keeps_what_a_colleague_saved(web, row, upgrade):
     mine = open_step(web, row, "addresses")
-    open_step(web, row, "addresses").apply(domain="ad.tailspin.com")
+    open_step(web, row, "addresses").save(domain="ad.tailspin.com")
     upgrade()
 
     page = mine.submit(dns_servers="10.0.0.53")

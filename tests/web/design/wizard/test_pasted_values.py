@@ -17,7 +17,7 @@ KNOWN = {"servers": "known"}
     ],
 )
 def test_description_in_one_cell_gives_the_servers_of_an_answer_file(web, row, field, text):
-    open_step(web, row, "nodes").apply(**KNOWN, **{field: text})
+    open_step(web, row, "nodes").save(**KNOWN, **{field: text})
 
     assert now(row).nodes == quick_start({"server": text}).nodes
 
@@ -48,7 +48,7 @@ def test_unread_words_are_questioned_and_kept(web, row, step, others, field, tex
 
 
 def test_full_node_name_gives_the_domain_of_the_organizational_unit(web, row):
-    open_step(web, row, "addresses").apply(
+    open_step(web, row, "addresses").save(
         node_names="n1.fabrikam.com", organizational_unit="IT/Hosts"
     )
 
@@ -60,7 +60,7 @@ def test_full_node_name_gives_the_domain_of_the_organizational_unit(web, row):
 
 def test_vlans_for_vms_can_be_listed_reordered_and_cleared(web, row):
     for text, vlans in (("40, 50, 60", [40, 50, 60]), ("50, 40", [50, 40]), ("", [0])):
-        open_step(web, row, "addresses").apply(vm_vlan=text)
+        open_step(web, row, "addresses").save(vm_vlan=text)
 
         plan = now(row)
         assert [network.vlan for network in plan.networks_for("vm")] == vlans
@@ -69,6 +69,6 @@ def test_vlans_for_vms_can_be_listed_reordered_and_cleared(web, row):
 
 
 def test_naming_a_card_keeps_its_ports(web, row):
-    open_step(web, row, "networking").apply(card_2_name="X710-DA2")
+    open_step(web, row, "networking").save(card_2_name="X710-DA2")
 
     assert [nic.card for nic in now(row).nodes[0].nics] == ["Card 1", "X710-DA2"] * 2

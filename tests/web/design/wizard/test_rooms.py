@@ -73,7 +73,7 @@ def test_known_servers_go_into_their_rooms(web, stretched):
     typed = {"server_1_count": "2", "server_1_room": "1", "server_1_memory": "512"}
     typed |= {"server_2_count": "2", "server_2_room": "2", "server_2_memory": "384"}
 
-    open_step(web, stretched, "nodes").submit("Add a different", servers="known").apply(**typed)
+    open_step(web, stretched, "nodes").submit("Add a different", servers="known").save(**typed)
 
     nodes = [(node.site, node.memory_gib, node.nics[0].switch) for node in now(stretched).nodes]
     assert nodes == [("Room 1", 512, "LAN-A")] * 2 + [("Room 2", 384, "LAN-A2")] * 2
@@ -111,7 +111,7 @@ def test_weakness_is_a_risk_on_its_step(web, stretched, step, typed, finding):
 
 
 def test_going_back_to_one_room_names_the_entered_values_that_it_discards(web, stretched):
-    open_step(web, stretched).apply(room_1="North", room_2="South", routes=2, round_trip_ms="0.4")
+    open_step(web, stretched).save(room_1="North", room_2="South", routes=2, round_trip_ms="0.4")
 
     page = open_step(web, stretched, "project").submit(rooms=1)
 

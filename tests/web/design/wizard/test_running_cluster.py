@@ -133,12 +133,14 @@ def test_vmware_export_starts_a_migration_with_the_answers(first_step):
     assert "import" in page.path
 
 
+@pytest.mark.usefixtures("vm_lists_here")
 def test_upload_is_not_dropped_after_going_back_in_the_browser(first_step):
-    first_step.submit()
+    first_step.leave()
 
     assert "import" in first_step.submit(scenario="vmware_migration", export=a_file()).path
 
 
+@pytest.mark.usefixtures("vm_lists_here")
 @pytest.mark.parametrize(("name", "stored_name"), [("Annex", "Annex"), ("", "Room 2")])
 def test_vmware_export_keeps_the_rooms(first_step, name, stored_name):
     rooms = {"rooms": "2", "room_1": "Cellar", "room_2": name}
@@ -152,6 +154,7 @@ def test_vmware_export_keeps_the_rooms(first_step, name, stored_name):
     assert [bool(route.bandwidth_mbps) for route in room_routes(plan)] == [True, True]
 
 
+@pytest.mark.usefixtures("cluster_reports_here")
 def test_cluster_report_says_which_answers_it_overrules(first_step):
     report = SimpleUploadedFile("report.json", report_bytes(running_cluster()))
     answers = {"rooms": "2", "room_1": "Cellar", "room_2": "Annex", "windows_server": "2019"}

@@ -22,7 +22,7 @@ from tests.support.requests import prepared, request_for, with_origins
 from tests.web.design.pages import open_step
 from tests.web.design.workload.importing import backup_of
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("vm_lists_here")]
 SERVERS = "Name,Cores,Memory (GiB),Disks in use (GiB)\nfs1,8,32,900\napp1,4,16,200"
 
 
@@ -41,13 +41,13 @@ def test_backup_is_the_clients_until_we_supply_it_and_reaches_every_option(web, 
     first, second = options
     assert open_step(web, first, "workload").values["backup"] == "existing"
 
-    open_step(web, first, "workload").apply(backup="supplied")
+    open_step(web, first, "workload").save(backup="supplied")
     assert [backup_of(reloaded(row).document) for row in options] == [(30, 12, None)] * 2
 
-    open_step(web, second, "workload").apply(backup_days="14", backup_change_percent="2%")
+    open_step(web, second, "workload").save(backup_days="14", backup_change_percent="2%")
     assert [backup_of(reloaded(row).document) for row in options] == [(14, 12, 2)] * 2
 
-    open_step(web, first, "workload").apply(backup="existing")
+    open_step(web, first, "workload").save(backup="existing")
     assert [backup_of(reloaded(row).document) for row in options] == [(None, None, None)] * 2
 
 
@@ -59,7 +59,7 @@ def test_invalid_retention_is_reported_at_its_field(web, options):
 
 def test_origin_reaches_every_option_and_can_be_taken_back(web, options):
     for origin in ("new", "physical", "existing"):
-        open_step(web, options[0], "workload").apply(**{origin_field("DB"): origin})
+        open_step(web, options[0], "workload").save(**{origin_field("DB"): origin})
 
         assert [reloaded(row).document.vms[1].origin for row in options] == [origin] * 2
 
@@ -102,7 +102,7 @@ def test_answer_file_names_a_backup_that_it_cannot_use(answers):
 @pytest.mark.parametrize(("choice", "count"), [({}, 4), ({"replaces_totals": "1"}, 2)])
 def test_physical_servers_replace_the_totals_only_if_asked_to(web, team, alice, choice, count):
     row = create_plan(team=team, plan=request_for(), by=alice)
-    open_step(web, row, "workload").apply(
+    open_step(web, row, "workload").save(
         entry="totals", total_vms="2", total_memory="48", total_disk="1100"
     )
     sent = {"rows": SERVERS, "version": reloaded(row).version}
@@ -136,7 +136,7 @@ def test_assumed_growth_of_a_change_is_not_selected_until_it_is_chosen(web, team
     _, option = a_running_project(team, alice, with_memory)
     assert "growth" not in open_step(web, option, "workload").values
 
-    open_step(web, option, "workload").apply(growth="10")
+    open_step(web, option, "workload").save(growth="10")
 
     plan = reloaded(option).document
     assert not is_assumed(plan, "capacity", "growth_percent_per_year")
@@ -194,7 +194,7 @@ def test_power_supplies_of_new_hardware_stay_a_choice_of_each_option(alice, powe
 def test_totals_keep_the_rows_that_they_do_not_describe(web, team, alice, job, origins, rows):
     row = create_plan(team=team, plan=with_origins(request_for(job), **origins), by=alice)
 
-    open_step(web, row, "workload").apply(
+    open_step(web, row, "workload").save(
         entry="totals", total_vms="8", total_memory="64", total_disk="800"
     )
 

@@ -18,7 +18,7 @@ from tests.support.previews import confirm
 from tests.support.projects import a_bare_project, accept, plans_of, release
 from tests.support.vm_imports import add_export
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("vm_lists_here")]
 EXPORT = Inventory("RVTools", (SourceVm(row=2, name="web", vcpus=2, memory_gib=8),))
 ROWS = (
     "Name,Cores,Memory (GiB),Disks in use (GiB),OS,CPU peak %\nfs1,16,64,900,Windows Server 2016,40"

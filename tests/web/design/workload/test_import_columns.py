@@ -11,7 +11,7 @@ from tests.support.builders import a_plan
 from tests.support.pages import form_data
 from tests.web.design.workload.importing import bring_in, stored, upload
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("vm_lists_here")]
 
 ROWS = "Kone;Ytimet;Muisti;Levy;Salasana\nerp;4;512;90;secret"
 COLUMNS = {

@@ -8,6 +8,8 @@ from tests.support.stored import now
 from tests.web.design.pages import EXPORT, Page, a_file, browser_of, open_step
 from tests.web.design.workload.importing import bring_in
 
+pytestmark = pytest.mark.usefixtures("vm_lists_here")
+
 CLUSTERS = b"Name,Count,vCPUs,RAM GB,Disk GB,Cluster\nerp,60,4,32,400,East\nlab,1,2,8,80,West"
 
 
@@ -79,7 +81,7 @@ def test_importer_opens_after_the_review_of_typed_changes(web, edited, typed):
 
 def test_import_replaces_a_colleagues_vm_changes_only_when_confirmed_again(page, row, bob, typed):
     shown = preview(page)
-    open_step(browser_of(bob), row, "workload").apply(**typed)
+    open_step(browser_of(bob), row, "workload").save(**typed)
 
     again = confirm(shown)
 
@@ -90,7 +92,7 @@ def test_import_replaces_a_colleagues_vm_changes_only_when_confirmed_again(page,
 
 def test_import_keeps_a_colleagues_other_changes(page, row, bob):
     shown = preview(page)
-    open_step(browser_of(bob), row, "nodes").apply(nodes="4")
+    open_step(browser_of(bob), row, "nodes").save(nodes="4")
 
     confirm(shown)
 

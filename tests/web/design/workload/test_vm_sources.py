@@ -44,7 +44,7 @@ def test_grid_keeps_the_source_of_a_renamed_vm(row, alice):
 def test_wizard_keeps_the_source_of_a_renamed_vm(row, web):
     page = open_step(web, row, "workload")
 
-    page.apply(**{page.name_of("VM-A: name"): "ERP", page.name_of("VM-A: quantity"): "3"})
+    page.save(**{page.name_of("VM-A: name"): "ERP", page.name_of("VM-A: quantity"): "3"})
 
     assert [(vm.name, vm.source) for vm in now(row).vms] == [("ERP", SOURCE)]
     assert now(row).migration == imported_plan().migration

@@ -38,7 +38,7 @@ def test_add_a_size_keeps_input_and_saves_only_on_next(page, row):
     page = page.submit("Add a size", growth="20").submit("Add a size", **new_row(**WEB))
     assert page.row.version == 1
 
-    page.apply()  # with the second new row left empty
+    page.save()  # with the second new row left empty
 
     vms = "Small: 30 x 2/8/100, Medium: 6 x 4/16/200, Large: 2 x 8/64/500, Web: 3 x 2/4/1024"
     assert now(row) == quick_start({"vms": vms, "growth": 20})
@@ -58,7 +58,7 @@ def test_new_row_must_be_complete_and_have_its_own_name(page, cells, wrong):
 def test_row_without_quantity_is_removed_whatever_else_it_holds(page, row, quantity):
     cells = {page.name_of("Medium: quantity"): quantity, page.name_of("Medium: memory"): ""}
 
-    page.submit("Add a size").apply(**cells, **new_row(name="Unwanted", count="0"))
+    page.submit("Add a size").save(**cells, **new_row(name="Unwanted", count="0"))
 
     assert names(row) == ["Small", "Large"]
 
@@ -73,7 +73,7 @@ def test_unnamed_sizes_can_be_resized(web, store):
     row = store(derive(THREE_NODES))
     page, before = open_step(web, row, "workload"), names(row)
 
-    page.apply(**{page.name_of(f"{before[0]}: memory"): "16"})
+    page.save(**{page.name_of(f"{before[0]}: memory"): "16"})
 
     assert [(vm.name, vm.memory_gib) for vm in now(row).vms] == list(
         zip(before, (16, 64), strict=True)
@@ -88,7 +88,7 @@ def test_changing_vcpus_keeps_sizes_of_vm_with_several_disks(web, store):
     page = open_step(web, row, "workload")
     assert "580.12 in 2 disks" in page.text
 
-    page.apply(**{page.name_of("SQL01: vCPUs"): "8"})
+    page.save(**{page.name_of("SQL01: vCPUs"): "8"})
 
     (saved,) = now(row).vms
     assert (saved.vcpus, saved.memory_gib) == (8, 16.125)
@@ -100,7 +100,7 @@ def test_size_of_plan_without_edits_can_be_renamed_but_not_to_another_rows_name(
     name = page.name_of("Large: name")
 
     refused = page.submit(**{name: "small"})
-    page.apply(**{name: "SQL"})
+    page.save(**{name: "SQL"})
 
     assert list(refused.errors) == [name]
     assert [vm.name for vm in now(row).vms] == ["Small", "Medium", "SQL"]
@@ -110,7 +110,7 @@ def test_single_vm_that_becomes_several_loses_its_ip_address(web, store):
     row = store(example("iscsi-2node-2025"))
     page = open_step(web, row, "workload")
 
-    page.apply(**{page.name_of("APP02: quantity"): "3"})
+    page.save(**{page.name_of("APP02: quantity"): "3"})
 
     addresses = {vm.name: [nic.address for nic in vm.nics] for vm in now(row).vms}
     assert (all(addresses["APP01"]), any(addresses["APP02"])) == (True, False)
@@ -122,13 +122,13 @@ def test_plan_without_vms_offers_one_empty_row(web, store):
     page = open_step(web, row, "workload")
     assert "Small" not in page.text
 
-    page.apply(**new_row(**WEB))
+    page.save(**new_row(**WEB))
 
     assert names(row) == ["Web"]
 
 
 def test_add_a_size_adds_one_row_after_a_colleagues_save(web, page, row):
-    open_step(web, row, "nodes").apply(nodes="4")
+    open_step(web, row, "nodes").save(nodes="4")
 
     added = page.submit("Add a size")
 
@@ -149,17 +149,17 @@ TOTALS = {
 def test_totals_replace_the_sizes_and_stay_until_they_are_cleared(web, page, row):
     examples = names(row)
 
-    page.apply(**TOTALS)
+    page.save(**TOTALS)
 
     vms = [vm for vm in now(row).vms for _ in range(vm.count)]
     sizes = [(1, vm.vcpus, vm.memory_gib, vm.disks[0].size_gib) for vm in vms]
     assert [sum(each) for each in zip(*sizes, strict=True)] == [37, 110, 500.5, 7001]
     assert check(now(row), stage="proposal").verdict == "supported"
-    open_step(web, row, "workload").apply(total_vms="40")
+    open_step(web, row, "workload").save(total_vms="40")
     page = open_step(web, row, "workload")
     assert {name: page.values[name] for name in TOTALS} == TOTALS | {"total_vms": "40"}
 
-    page.apply(**dict.fromkeys(TOTALS.keys() - {"entry"}, ""))
+    page.save(**dict.fromkeys(TOTALS.keys() - {"entry"}, ""))
 
     assert names(row) == examples
 
@@ -173,7 +173,7 @@ def test_totals_must_be_complete_and_give_each_vm_a_size(page, wrong):
 
 
 def test_proposal_does_not_list_the_names_that_totals_generate(web, page, row):
-    page.apply(**TOTALS)
+    page.save(**TOTALS)
 
     web.post(f"/plans/{row.code}/proposal/new/")
     proposal = web.get(f"/plans/{row.code}/proposal/text/").context["pages"]
@@ -184,20 +184,20 @@ def test_proposal_does_not_list_the_names_that_totals_generate(web, page, row):
 
 @pytest.mark.parametrize(("entry", "count"), [("sizes", 13), ("totals", 37), ("list", 38)])
 def test_only_the_selected_way_to_enter_the_workload_counts(page, row, entry, count):
-    page.apply(**TOTALS | {"entry": entry, page.name_of("Small: quantity"): "5"})
+    page.save(**TOTALS | {"entry": entry, page.name_of("Small: quantity"): "5"})
 
     assert sum(vm.count for vm in now(row).vms) == count
 
 
 def test_totals_without_vcpus_get_an_estimate_until_it_is_confirmed(web, page, row):
-    page.apply(entry="totals", total_vms="25", total_memory="300 GB", total_disk="6 TB")
+    page.save(entry="totals", total_vms="25", total_memory="300 GB", total_disk="6 TB")
 
     page = open_step(web, row, "workload")
     assert (page.values["total_vcpus"], page.suggested["total_vcpus"]) == ("", "75")
     assert is_assumed(now(row), "vms", names(row)[0], "vcpus")
     assert not is_assumed(now(row), "vms", names(row)[0], "memory_gib")
 
-    page.apply(total_vcpus="75")
+    page.save(total_vcpus="75")
 
     assert open_step(web, row, "workload").values["total_vcpus"] == "75"
 
@@ -206,13 +206,13 @@ def test_vcpu_ratio_sizes_the_servers_until_it_is_cleared(web, page, row):
     before = now(row)
     assert page.values["vcpus_per_core_limit"] == ""
 
-    page.apply(vcpus_per_core_limit="1.5:1")
+    page.save(vcpus_per_core_limit="1.5:1")
 
     page = open_step(web, row, "workload")
     assert page.values["vcpus_per_core_limit"] == "1.5"
     assert now(row).nodes[0].processor.cores > before.nodes[0].processor.cores
 
-    page.apply(vcpus_per_core_limit="")
+    page.save(vcpus_per_core_limit="")
 
     assert now(row) == before
 
@@ -229,7 +229,7 @@ WITH_HEADERS = (
 def test_pasted_rows_fill_the_table_from_their_cell(page, row, text, line_break):
     pasted = {page.name_of("Medium: name"): line_break.join(text.splitlines())}
 
-    page.submit("Check", **pasted).apply()
+    page.submit("Check", **pasted).save()
 
     assert [
         (e.name, e.count, e.vcpus, e.memory_gib, e.disks[0].size_gib) for e in now(row).vms
@@ -279,7 +279,7 @@ def test_stored_plan_beyond_the_limits_opens_saves_and_exports_but_does_not_grow
     row = store(replace(plan, vms=(replace(plan.vms[0], count=3 * MAX_VMS), *plan.vms[1:])))
     grid = tab_url(row.code, "vms")
 
-    open_step(web, row, "project").apply(title="Huge")
+    open_step(web, row, "project").save(title="Huge")
     refused = web.post(grid, form_data(web.get(grid)) | {"vms-0-count": 4 * MAX_VMS})
 
     assert f"limit for one plan is {MAX_VMS:,}" in refused.text
