@@ -33,6 +33,10 @@ from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm
 from tests.support.cluster_reports import report_bytes
 from tests.support.policy import ROUTES
 from tests.support.world import address, wanted
+from tests.web.design.details.routes import ROUTES as DETAILS
+from tests.web.design.waves.routes import ROUTES as WAVES
+from tests.web.design.wizard.routes import ROUTES as WIZARD
+from tests.web.design.workload.routes import ROUTES as WORKLOAD
 
 WORDS = {
     "name": "zebrafinch",
@@ -52,6 +56,13 @@ WORDS = {
     "offer": "wiesenknopf",
     "record": "tannenmeise",
 }
+DESIGN_PAGES = {
+    *DETAILS,
+    *WAVES,
+    *WIZARD,
+    *WORKLOAD,
+    *("plan-capacity", "plan-failures", "plan-diagram-svg", "plan-diagrams-drawio"),
+} - {"plan-workload"}  # stands for the header, comments and notices that these pages share
 LAN = a_network("LAN", "management", vlan=10, subnet="10.0.0.0/24")
 ACCEPTED = AcceptedFinding(rule="host.antivirus", subject="host", reason="As Waldkauz said", by="J")
 GLOBEX = Client(name="Globex", contact="Hank", reference="G-1")
@@ -130,16 +141,17 @@ def plan_url(name, row, *more, **query):
     return reverse(name, args=[row.code, *more], query=query)
 
 
-def all_that_a_guest_reads(row):
+def all_that_a_guest_reads(row, *, with_design=True):
     """Yield ``(URL, text)`` for every page and API response that a guest of the plan can read.
 
-    The guest is a new user who is given editor access to the plan ``row``.
+    The guest is a new user who is given editor access to the plan ``row``. ``with_design`` says
+    whether to read the pages that only present the current design, which the plan's JSON holds too.
     """
     guest = User.objects.create_user("hank@globex.example", PASSWORD, name="Hank")
     Guest.objects.create(plan=row, user=guest, role="editor")
     web = Web()
     web.force_login(guest)
-    for place in set(addresses(row)):
+    for place in dict.fromkeys(addresses(row, with_design=with_design)):
         answer = web.get(place)
         assert answer.status_code < 500
         if answer.status_code == 200:
@@ -150,18 +162,18 @@ def all_that_a_guest_reads(row):
         yield place, answer.content.decode(errors="replace")
 
 
-def addresses(row):
+def addresses(row, *, with_design):
     """Yield the URLs of all pages of the plan ``row``, including the pages of each revision.
 
     If a URL also holds the ID of an object within the plan, it is yielded with the object IDs of
     every other plan as well.
     """
     for name, route in ROUTES.items():
-        if route.below == "plan" and route.get:
+        if route.below == "plan" and route.get and (with_design or name not in DESIGN_PAGES):
             yield address(name, row)
             if len(wanted(name)) > 1:
                 yield from (address(name, row, parts_of=each) for each in PlanRow.objects.all())
-    for section in PLAN_SECTIONS:
+    for section in PLAN_SECTIONS if with_design else ():
         yield from (section.url(row.code, tab) for tab in section.tabs)
     for number in range(1, row.version + 1):
         yield plan_url("plan-history-restore", row, number)

@@ -5,7 +5,7 @@ from collections import Counter
 
 from django.test import Client
 
-from planner.models import Membership, Plan as PlanRow, User as Account
+from planner.models import Guest, Membership, Plan as PlanRow, User as Account
 from planner.services.accounts.api_tokens import create_token
 from planner.services.plans.saving import create_plan
 from planner.services.teams.teams import create_team
@@ -35,11 +35,13 @@ class AccessMachine:
         self.counts = Counter()  # of the actions that were allowed
         self.model = Model(dict(MEMBERS), {"alpha": "north", "beta": "south"})
         self.sent_invitations = []
-        self.users, self.tokens = {}, {}
+        self.users, self.programs = {}, {}
+        self.checked_grants = {}  # by person and plan
         for name in PEOPLE:
             account = Account.objects.create_user(f"{name}@example.org", name=name, confirmed=True)
             self.users[name] = User(account)
-            _, self.tokens[name] = create_token(user=account, name="Own", scope="write", days=9)
+            _, token = create_token(user=account, name="Own", scope="write", days=9)
+            self.programs[name] = Client(headers={"Authorization": f"Bearer {token}"})
         founder = self.users["ann"].account
         self.teams = {name: create_team(name=name, by=founder) for name in ("north", "south")}
         Membership.objects.create(
@@ -184,35 +186,54 @@ class AccessMachine:
             owned.owner, owned.is_suspended = by, False
         return is_allowed
 
-    def check(self):
+    def check(self, *, is_thorough):
+        """Compare everybody's list of plans, the webhooks and the links with the model.
+
+        The other ways into a plan are tried for the people whose grants have changed since their
+        last try, or for everybody if the check ``is_thorough``.
+        """
+        lists = {person: self.programs[person].get("/api/plans/").text for person in PEOPLE}
         for plan, row in self.plans.items():
             for person in PEOPLE:
-                role = self.model.role(person, plan)
-                assert self._reads(person, row) == {bool(role)}, (person, plan)
-                assert self._changes(person, row) == {role in WRITERS}, (person, plan)
+                role, grants = self.model.role(person, plan), self._grants(person, plan)
+                assert (str(row.code) in lists[person]) == bool(role), (person, plan)
+                if is_thorough or grants != self.checked_grants.get((person, plan)):
+                    assert self._reads(person, row) == {bool(role)}, (person, plan)
+                    assert self._changes(person, row) == {role in WRITERS}, (person, plan)
+                    self.checked_grants[person, plan] = grants
             for webhook in self.model.webhooks:
                 hears = webhook.place == self.model.team_of[plan] and not webhook.is_suspended
                 assert is_announced(webhook.row, row, self.users["ann"]) is hears, webhook
         for link in self.model.links:
             assert works(link.row) is not (link.is_suspended or link.is_revoked), link
 
+    def _grants(self, person, plan):
+        """Return what the model and the database hold that could give a person access to a plan."""
+        account = self.users[person].account
+        return (
+            self.model.role(person, plan),
+            [(each.team, each.plan) for each in self.model.invitations if each.person == person],
+            PlanRow.objects.get(pk=self.plans[plan].pk).team_id,
+            set(Membership.objects.filter(user=account).values_list("team", "role")),
+            set(Guest.objects.filter(user=account).values_list("plan", "role")),
+        )
+
     def _reads(self, person, row):
-        """Return whether a page, a download, the API and its list show the plan."""
-        user, api = self.users[person], self._api(person)
+        """Return whether a page, a download and the API show the plan."""
+        user = self.users[person]
         responses = (
             user.get("plan-history", row.code),
             user.get("plan-json", row.code),
-            api.get(f"/api/plans/{row.code}/"),
+            self.programs[person].get(f"/api/plans/{row.code}/"),
         )
         assert {response.status_code for response in responses} <= {200, 404}
-        is_listed = str(row.code) in api.get("/api/plans/").text
-        return {is_listed, *(response.status_code == 200 for response in responses)}
+        return {response.status_code == 200 for response in responses}
 
     def _changes(self, person, row):
         """Return whether the API changes the plan, and whether a page changes it back."""
         versions = PlanRow.objects.filter(pk=row.pk).values_list("version", flat=True)
         before = versions.get()
-        self._api(person).patch(
+        self.programs[person].patch(
             f"/api/plans/{row.code}/",
             json.dumps({"notes": f"Edit {before}"}),
             content_type="application/json",
@@ -221,6 +242,3 @@ class AccessMachine:
         edited = versions.get()
         self.users[person].post("plan-history-restore", row.code, edited - 1 or 1, version=edited)
         return {edited > before, versions.get() > edited}
-
-    def _api(self, person):
-        return Client(headers={"Authorization": f"Bearer {self.tokens[person]}"})

@@ -25,6 +25,29 @@ from tests.support.policy import DOORS, ROUTES
 pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 
 
+@pytest.fixture(scope="module")
+def there(django_db_setup, django_db_blocker):
+    with django_db_blocker.unblock(), world.undone():
+        built = world.build()
+        world.store_statuses(built.ours.team, built.theirs.team)
+        yield built
+
+
+@pytest.fixture
+def alice(there):
+    return there.ours.owner
+
+
+@pytest.fixture
+def team(there):
+    return there.ours.team
+
+
+def by_plan(cells):
+    """Put the requests for each plan together, because a process caches only a few plans."""
+    return sorted(cells, key=lambda cell: (cell.actor.name, cell.ownership))
+
+
 def test_permission_table_lists_every_named_route():
     names = {name for name in get_resolver().reverse_dict if isinstance(name, str)}
 
@@ -35,24 +58,22 @@ def test_role_permissions_match_access_policy():
     assert other_rights() == {}
 
 
-def test_every_route_refuses_weaker_roles_and_a_sample_enforces_permission_matrix():
+def test_every_route_refuses_weaker_roles_and_a_sample_enforces_permission_matrix(there):
     routes = list(ROUTES)[::12]
     picked = [cell for turn, route in enumerate(routes) for cell in sample(route, turn)]
     picked += [cell for route in ROUTES for cell in closest_refusals(route)]
 
-    there = world.build()
-
     assert other_standing(there) == []
-    assert "\n".join(wrong_among(there, picked)) == ""
+    assert "\n".join(wrong_among(there, by_plan(picked))) == ""
     assert {cell.actor for cell in picked} == set(world.ACTORS)
     assert {cell.ownership for cell in picked} == set(world.OWNERSHIPS)
 
 
 @pytest.mark.very_slow
-def test_all_routes_enforce_permission_matrix():
+def test_all_routes_enforce_permission_matrix(there):
     picked = [cell for route in ROUTES for cell in select_cells(route)]
 
-    assert "\n".join(wrong_among(world.build(), picked)) == ""
+    assert "\n".join(wrong_among(there, by_plan(picked))) == ""
 
 
 @pytest.fixture
@@ -110,10 +131,10 @@ def is_text(kind):
     return kind.startswith("text/") or "xml;" in f"{kind};"
 
 
-def test_every_route_sends_security_headers():
+def test_every_route_sends_security_headers(there):
     """Every route sends the security headers, whatever its status code or content type."""
     owner = next(each for each in world.ACTORS if each.name == "owner")
-    there, wrong, files = world.build([owner]), [], set()
+    wrong, files = [], set()
     for route, row in ROUTES.items():
         headers = there.ask(owner, "GET", there.address(route, owner, "own")).headers
         files |= {route} if "Content-Disposition" in headers else set()

@@ -14,7 +14,7 @@ import pytest
 from tests.access.machine import AccessMachine
 from tests.access.office import WEBHOOK_HOST
 from tests.second_week.action_counts import PROPERTY
-from tests.support.generated import count_cases
+from tests.support.generated import EXHAUSTIVE, count_cases
 
 pytestmark = pytest.mark.everyday
 
@@ -29,9 +29,9 @@ def test_access_follows_the_model(seed, settings, time_machine, record_property)
     time_machine.move_to(time.time())
     machine = AccessMachine(Random(seed))  # noqa: S311 - The sequence is not a secret.
 
-    for _ in range(50 if seed else 15):
+    for steps_left in reversed(range(50 if seed else 15)):
         machine.step()
-        machine.check()
+        machine.check(is_thorough=EXHAUSTIVE or not steps_left)
         time_machine.shift(60)  # so that no token reaches its rate limit
 
     record_property(PROPERTY, dict(machine.counts))

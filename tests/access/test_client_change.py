@@ -18,7 +18,7 @@ from django.urls import reverse
 from planner.engine import plan_json
 from planner.engine.offers.schema import Offer
 from planner.engine.schema import Client
-from planner.models import ClientRetention, Guest, Invitation, Plan as PlanRow, Revision
+from planner.models import ClientRetention, Guest, Invitation, Plan as PlanRow, Revision, User
 from planner.services import comments
 from planner.services.accounts.api_tokens import create_token
 from planner.services.clients.client_change import former_clients
@@ -32,9 +32,11 @@ from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import release_plan, visible_releases
 from planner.services.teams.audit_verification import first_broken_revision
+from planner.services.teams.teams import create_team
 from tests.access.former_client import as_archive
 from tests.support.pages import form_data, markup
 from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
+from tests.support.world import a_person, undone
 from tests.web.design.pages import open_step
 
 pytestmark = pytest.mark.django_db
@@ -43,8 +45,35 @@ OLD, NEW = "Nordsee Logistics", "Baltic Freight AG"
 QUESTION = "Is this a new name or a different client?"
 
 
+@pytest.fixture(scope="module")
+def shared_plan(django_db_setup, django_db_blocker):
+    with django_db_blocker.unblock(), undone():
+        alice, mallory = a_person("alice"), a_person("mallory")
+        create_team(name="Elsewhere", by=mallory)
+        yield accepted_option(create_team(name="Platform", by=alice), alice, mallory)
+
+
 @pytest.fixture
-def row(team, alice, mallory):
+def row(shared_plan):
+    return fresh(shared_plan)
+
+
+@pytest.fixture
+def team(shared_plan):
+    return fresh(shared_plan).team
+
+
+@pytest.fixture
+def alice(shared_plan):
+    return User.objects.get(name="Alice")
+
+
+@pytest.fixture
+def mallory(shared_plan):
+    return User.objects.get(name="Mallory")
+
+
+def accepted_option(team, alice, mallory):
     """Return the plan for option A, which the client has accepted.
 
     The options are the alternative plans offered to the client in one project. The returned plan

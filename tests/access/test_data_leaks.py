@@ -11,16 +11,20 @@ from itertools import product
 import pytest
 from django.test import override_settings
 
+from planner.models import Role
 from planner.web.http.request_log import LineFormatter, NoSecrets, access_log
 from tests.support import world
 from tests.support.api_doors import api_answers, api_refusals
+from tests.support.generated import EXHAUSTIVE, select_cases
 from tests.support.marks import SETTINGS, marked, text_of
 from tests.support.policy import DOORS, READS
 
 pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
 SLOW = pytest.mark.very_slow
 ALWAYS = {"owner", "guest viewer", "member of another team"}
-OWNERSHIPS = ("own", "same team", "other team")
+# These members read no more than an owner and no less than a viewer.
+BETWEEN = [each for each in world.ACTORS if each.name in ("editor", "reviewer")]
+ACTORS = select_cases(world.ACTORS, exhaustive_only=BETWEEN)
 
 
 @pytest.fixture(scope="module")
@@ -28,6 +32,7 @@ def there(django_db_setup, django_db_blocker):
     with django_db_blocker.unblock(), world.undone(), override_settings(**SETTINGS):
         built = world.build()
         built.marks = marked(built)
+        world.store_statuses(built.ours.team, built.theirs.team)
         yield built
 
 
@@ -45,6 +50,13 @@ def log():
     logging.getLogger().removeHandler(handler)
 
 
+def ownerships_of(actor):
+    """Return whose plans to request. An owner reads a colleague's plan just like their own."""
+    if actor.role == Role.OWNER and not EXHAUSTIVE:
+        return ("own", "other team")
+    return ("own", "same team", "other team")
+
+
 def behind_doors(there, actor):
     """Yield ``(label, response)`` for each web request through which data could leak.
 
@@ -52,9 +64,10 @@ def behind_doors(there, actor):
     are a GET of each route in ``DOORS``, searches for the marker words that were planted in the
     test data, and one invalid POST.
     """
-    for name, ownership in product(DOORS, OWNERSHIPS):
-        url = there.address(name, actor, ownership)
-        yield f"{name}, {ownership}", there.ask(actor, "GET", url)
+    doors = product(DOORS, ownerships_of(actor))
+    labels = {there.address(name, actor, whose): f"{name}, {whose}" for name, whose in doors}
+    for url, label in labels.items():
+        yield label, there.ask(actor, "GET", url)
     for kind, markers in there.marks.items():
         for name, parameter in (("search", "q"), ("hardware", "q"), ("team-activity", "q")):
             url = there.address(name, actor, "own")
@@ -70,7 +83,8 @@ def by_program(there, actor):
     """
     if actor.name not in there.users:
         return
-    user, plans = there.users[actor.name], [there.plan(actor, each) for each in OWNERSHIPS]
+    user = there.users[actor.name]
+    plans = [there.plan(actor, each) for each in ownerships_of(actor)]
     queries = [each[0][:5] for each in there.marks.values()]
     with world.undone():
         yield from api_answers(user, plans, queries=queries)
@@ -82,7 +96,7 @@ def by_program(there, actor):
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "actor",
-    [each if each.name in ALWAYS else pytest.param(each, marks=SLOW) for each in world.ACTORS],
+    [each if each.name in ALWAYS else pytest.param(each, marks=SLOW) for each in ACTORS],
     ids=lambda actor: actor.name,
 )
 def test_hidden_data_does_not_leak_through_routes_api_or_log(there, log, actor):

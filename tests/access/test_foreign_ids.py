@@ -3,10 +3,10 @@
 import hashlib
 import re
 from collections import defaultdict
-from functools import cache
+from functools import cache, partial
+from typing import NamedTuple
 from unittest import mock
 from urllib.parse import urljoin, urlsplit
-from uuid import uuid4
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -45,7 +45,8 @@ AN_ID = re.compile(r"\b\d+\b|[0-9a-f]{8}-")
 A_FILE = (EXAMPLES / "article-2nic-lab.json").read_bytes()
 ELSEWHERE = "Elsewhere"  # in every title of the other team
 UNUSED_NUMBER = "987654"
-UNUSED_CODE = f"{UNUSED_NUMBER}ab-0000-4000-8000-000000000000"
+# Rows differ only in their number, and "seen-" fields only in the field whose text they repeat.
+REPEATED = re.compile(r"\d+|(?<=^seen-).+")
 
 
 REFUSED = (
@@ -57,45 +58,57 @@ REFUSED = (
     ("team-remove", "heir", User),
 )
 PAGES_WITH_KNOWN_FORMS = ["team", *(page for page, *_ in REFUSED if page in PAGES)]
+OTHER_PAGES = [page for page in PAGES if page not in PAGES_WITH_KNOWN_FORMS]
 
 
 @pytest.fixture(scope="module")
 def there(django_db_setup, django_db_blocker):
     with django_db_blocker.unblock(), world.undone():
-        yield world.build([OWNER])
+        built = world.build([OWNER])
+        world.store_statuses(built.ours.team)
+        yield built
+
+
+@pytest.fixture(scope="module")
+def visit(there):
+    """Return ``open_page`` for this world, so that all tests together open each page once."""
+    return cache(partial(open_page, there))
 
 
 @pytest.mark.parametrize(
-    "pages",
+    ("pages", "must_accept", "must_refuse"),
     [
-        pytest.param(PAGES_WITH_KNOWN_FORMS, id="known forms"),
-        pytest.param(PAGES, id="all pages", marks=pytest.mark.slow),
-        pytest.param(PAGES_OF_WIZARD, id="grids", marks=pytest.mark.very_slow),
+        pytest.param(
+            PAGES_WITH_KNOWN_FORMS, {page for page, *_ in REFUSED}, REFUSED, id="known forms"
+        ),
+        pytest.param(OTHER_PAGES, {"plan-comments"}, (), id="other pages", marks=pytest.mark.slow),
+        pytest.param(
+            PAGES_OF_WIZARD, {"plan-item-new"}, (), id="grids", marks=pytest.mark.very_slow
+        ),
     ],
 )
-def test_forms_reject_ids_of_another_team(there, pages):
+def test_forms_reject_ids_of_another_team(there, visit, pages, must_accept, must_refuse):
     """Post every form with another team's IDs.
 
     The ``post`` helper fails the test if a request shows or changes that team's data.
     """
-    accepted, refused, wizard = set(), set(), pages is PAGES_OF_WIZARD
-    for page, action, data, names in forms(there, pages):
+    accepted, refused, ids = set(), set(), ids_of(there.theirs)
+    for page, action, data, names in forms(map(visit, pages)):
         if not names or not post(there, action, data):
             continue  # this test cannot fill in the form
         accepted.add(page)
         for name, offered in names:
-            for value in ids_like(offered, there.theirs):
+            for value in ids_like(offered, ids):
                 if not post(there, action, data | {name: [value]}):
                     refused.add((page, name, value))
 
-    must = {(page, name, id_of(kind, there.theirs)) for page, name, kind in REFUSED}
-    assert accepted >= ({"plan-item-new"} if wizard else {page for page, *_ in must})
-    assert wizard or refused >= must
+    assert accepted >= must_accept
+    assert refused >= {(page, name, id_of(kind, there.theirs)) for page, name, kind in must_refuse}
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("at_once", [True, pytest.param(False, marks=pytest.mark.very_slow)])
-def test_foreign_ids_in_query_string_reveal_no_data(there, at_once):
+def test_foreign_ids_in_query_string_reveal_no_data(there, visit, at_once):
     """Put another team's IDs into every query parameter that a page reads.
 
     If ``at_once`` is true, all of a page's parameters are sent in one URL, and only numeric IDs are
@@ -105,18 +118,12 @@ def test_foreign_ids_in_query_string_reveal_no_data(there, at_once):
     if not (at_once or EXHAUSTIVE):  # The other numbers are tried with all parameters at once.
         ids = [each for each in ids if not each.isdigit() or each == id_of(Team, there.theirs)]
     asked, tried = set(), defaultdict(set)
-    for page in [*PAGES, *PAGES_OF_WIZARD]:
-        url = there.address(page, OWNER, "own")
-        names = parameters_read(there, url)
-        asked |= names
-        if not EXHAUSTIVE:
-            names -= tried[view_of(url)]
-            tried[view_of(url)] |= names
+    for page in map(visit, [*PAGES, *PAGES_OF_WIZARD]):
+        asked |= page.parameters
+        names = page.parameters if EXHAUSTIVE else page.parameters - tried[view_of(page.url)]
+        tried[view_of(page.url)] |= names
         for some in ([names] if at_once else [[name] for name in names]) if names else ():
-            for value in ids if EXHAUSTIVE else ids_worth_trying(there, url, some, ids):
-                answer = there.ask(OWNER, "GET", url, dict.fromkeys(some, value))
-                assert answer.status_code < 500
-                assert ELSEWHERE.encode() not in answer.content, f"{page} {some} {value}"
+            try_ids(there, page.url, some, ids, tries_all=EXHAUSTIVE)
 
     assert {"from", "to", "team", "of", "restore"} <= asked
 
@@ -124,8 +131,8 @@ def test_foreign_ids_in_query_string_reveal_no_data(there, at_once):
 def test_only_a_parameter_that_is_looked_up_gets_every_id(there):
     url, ids = there.address("search", OWNER, "own"), ids_of(there.theirs)
 
-    assert sorted(ids_worth_trying(there, url, ["q"], ids)) == ids
-    assert len(ids_worth_trying(there, url, ["unread"], ids)) == 2
+    assert sorted(try_ids(there, url, ["q"], ids)) == ids
+    assert len(try_ids(there, url, ["unread"], ids)) == 2
 
 
 def test_document_request_rejects_release_of_another_plan(there):
@@ -137,24 +144,31 @@ def test_document_request_rejects_release_of_another_plan(there):
         )
 
 
-def ids_worth_trying(there, url, names, ids):
-    """Return all IDs of a type that the page looks up, and only one of any other type.
+def try_ids(there, url, names, ids, *, tries_all=False):
+    """Send all IDs of a type that the page looks up and one of any other type, and return them.
 
-    If a parameter never reaches the database, it makes no difference whose ID it holds.
+    If a parameter never reaches the database, it makes no difference whose ID it holds. A code can
+    be recognized in a query, whereas a small number cannot.
     """
     numbers = [each for each in ids if each.isdigit()]
     codes = [each for each in ids if not each.isdigit()]
-    worth_trying = []
-    for alike, probe, sample in (
-        (numbers, UNUSED_NUMBER, id_of(Team, there.theirs)),
-        (codes, UNUSED_CODE, id_of(PlanRow, there.theirs)),
-    ):
-        needs_all = len(alike) < 2 or reaches_database(there, url, names, probe)
-        worth_trying += alike if needs_all else [sample]
-    return worth_trying
+    sends_value = partial(reaches_database, there, url, names)
+    if len(numbers) > 1 and not (tries_all or sends_value(UNUSED_NUMBER)):
+        numbers = [id_of(Team, there.theirs)]
+    for number in numbers:
+        sends_value(number)
+    if not codes:
+        return numbers
+    plan_code = id_of(PlanRow, there.theirs)
+    if not (sends_value(plan_code) or tries_all):
+        return [*numbers, plan_code]
+    for code in set(codes) - {plan_code}:
+        sends_value(code)
+    return numbers + codes
 
 
 def reaches_database(there, url, names, value):
+    """Request a page with ``value`` in these parameters, and fail if it shows the other team."""
     sent = []
 
     def watch(execute, sql, parameters, *rest):
@@ -162,8 +176,11 @@ def reaches_database(there, url, names, value):
         return execute(sql, parameters, *rest)
 
     with connection.execute_wrapper(watch):
-        there.ask(OWNER, "GET", url, dict.fromkeys(names, value))
-    return any(UNUSED_NUMBER in parameters for parameters in sent)
+        answer = there.ask(OWNER, "GET", url, dict.fromkeys(names, value))
+    assert answer.status_code < 500
+    assert ELSEWHERE.encode() not in answer.content, f"{url} {names} {value}"
+    first_group = value.partition("-")[0]  # SQLite gets a UUID without its hyphens.
+    return any(first_group in parameters for parameters in sent)
 
 
 def view_of(url):
@@ -172,7 +189,7 @@ def view_of(url):
     return view.__module__, view.__qualname__
 
 
-def forms(there, pages):
+def forms(pages):
     """Yield ``(route name, URL, form data, ID fields)`` for each distinct POST form on ``pages``.
 
     The ID fields are the form fields that might accept a database ID, as ``(name, offered values)``
@@ -180,15 +197,11 @@ def forms(there, pages):
     """
     seen = set()
     for page in pages:
-        url = there.address(page, OWNER, "own")
-        answer = there.ask(OWNER, "GET", url)
-        if answer.status_code != 200 or not answer["Content-Type"].startswith("text/html"):
-            continue
-        for method, action, data, offered in forms_of(answer):
-            target = urlsplit(urljoin(url, action)).path
+        for method, action, data, offered in page.forms:
+            target = urlsplit(urljoin(page.url, action)).path
             route = resolve(target).url_name
             names = {
-                re.sub(r"\d+", "#", name): (name, values)  # rows are identical
+                REPEATED.sub("#", name): (name, values)
                 for name, values in offered.items()
                 if name not in ("csrfmiddlewaretoken", "version")
                 and (values == {""} or any(map(AN_ID.search, values)))
@@ -265,14 +278,14 @@ def ids_of(side):
     return sorted({id_of(kind, side) for kind in (User, *TENANTS) if kind not in PARTS})
 
 
-def ids_like(offered, side):
-    """Return the IDs of the test team ``side`` that are worth submitting in a form field.
+def ids_like(offered, ids):
+    """Return those of ``ids`` that are worth submitting in a form field.
 
     ``offered`` holds the field's choices. If all choices are numbers, return only numeric IDs,
     because such a field rejects other text without a database lookup.
     """
     are_numbers = all(each.isdigit() for each in offered if each) and offered != {""}
-    return [each for each in ids_of(side) if each.isdigit() or not are_numbers]
+    return [each for each in ids if each.isdigit() or not are_numbers]
 
 
 def id_of(kind, side):
@@ -280,8 +293,15 @@ def id_of(kind, side):
     return str(getattr(row, "code", row.pk))
 
 
-def parameters_read(there, url):
-    """Return the names of the query parameters that a page reads."""
+class OpenedPage(NamedTuple):
+    url: str
+    forms: list
+    parameters: set[str]
+
+
+def open_page(there, route):
+    """Return a page's forms, and the names of the query parameters that it reads."""
+    url = there.address(route, OWNER, "own")
     read = set()
 
     class Told(QueryDict):
@@ -294,5 +314,7 @@ def parameters_read(there, url):
             return super().getlist(name, default)
 
     with mock.patch("django.core.handlers.wsgi.QueryDict", Told):
-        there.ask(OWNER, "GET", url, {"unread": uuid4().hex})  # pages are cached by their address
-    return read
+        # Pages are cached by their address, so this one must be new.
+        answer = there.ask(OWNER, "GET", url, {"unread": "yes"})
+    is_page = answer.status_code == 200 and answer["Content-Type"].startswith("text/html")
+    return OpenedPage(url, forms_of(answer) if is_page else [], read)

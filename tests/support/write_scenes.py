@@ -39,7 +39,7 @@ from tests.support.offers import offer_for
 from tests.support.orders import Order
 from tests.support.pages import form_data
 from tests.support.tenancy import tenant_models
-from tests.support.world import a_person, undone
+from tests.support.world import a_person, store_statuses, undone
 
 ROLES = {  # the role in the team, and the role as a guest of the plan
     "owner": (Role.OWNER, None),
@@ -265,7 +265,9 @@ def build_scenes():
         ACCEPTED: _create_project(team, by, accepted="A")["A"],
         LATE: _create_late_order(team, by),
     }
-    return {situation: Scene(row, colleague, people) for situation, row in rows.items()}
+    scenes = {situation: Scene(row, colleague, people) for situation, row in rows.items()}
+    store_statuses(team)
+    return scenes
 
 
 def _create_plan(team, by):
