@@ -3,7 +3,7 @@
 import io
 import re
 from collections import Counter
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import cache
 
 import openpyxl
@@ -92,6 +92,14 @@ def terabytes(text):
     return set(map(int, sizes))
 
 
+@dataclass(frozen=True)
+class OrderPage:
+    """The lines that Order lists, and where they differ from what the client has accepted."""
+
+    lines: list
+    differences: list
+
+
 class Job(Order):
     """A project whose cluster and work are priced, but none of its other purchases."""
 
@@ -144,9 +152,14 @@ class Job(Order):
         return extras((cells["Item"].text, number(cells["Quantity"].text)) for _, cells in lines)
 
     @property
+    def order_page(self):
+        context = self.get("plan-order").context
+        lines = [line for _, lines in context["groups"] for line in lines]
+        return OrderPage(lines, list(context["differences"]))
+
+    @property
     def order_lines(self):
-        groups = self.get("plan-order").context["groups"]
-        return [line for _, lines in groups for line in lines]
+        return self.order_page.lines
 
     @property
     def workbook(self):
@@ -156,22 +169,24 @@ class Job(Order):
 
     @property
     def ordered(self):
-        """Return what Order lists, after checking that its Excel file has the same."""
-        lines = [(line.item, line.quantity) for line in self.order_lines]
-        rows = [(row["Item"], row["Quantity"]) for row in self.workbook if row["Quantity"]]
-        assert extras(lines) == extras(rows)
-        return extras(lines)
+        return self._checked_extras(self.order_lines)
 
-    @property
-    def to_order(self):
-        """Return ``ordered`` without the purchases that Order marks as not sold."""
-        marked = (line for line in self.order_lines if line.remark in (NOT_ORDERED, NOT_SOLD))
+    def _checked_extras(self, lines):
+        """Return the purchases in Order's lines, and check that its Excel file has the same."""
+        listed = extras((line.item, line.quantity) for line in lines)
+        rows = [(row["Item"], row["Quantity"]) for row in self.workbook if row["Quantity"]]
+        assert listed == extras(rows)
+        return listed
+
+    def to_order(self, lines):
+        """Return the purchases in Order's lines, without those that it marks as not sold."""
+        marked = (line for line in lines if line.remark in (NOT_ORDERED, NOT_SOLD))
         unsold = extras((line.item, line.quantity) for line in marked)
-        return dict(Counter(self.ordered) - Counter(unsold))
+        return dict(Counter(self._checked_extras(lines)) - Counter(unsold))
 
     @property
     def differences(self):
-        return list(self.get("plan-order").context["differences"])
+        return self.order_page.differences
 
     @property
     def steps(self):

@@ -87,15 +87,16 @@ def test_all_outputs_agree_on_what_is_sold(web, team, alice, kind):
     link = job.price(*needs).open_link()
     job.accept_on(link)
 
-    assert (job.billed, job.to_order, job.differences) == (needs, GOODS, [])
+    page = job.order_page
+    assert (job.billed, job.to_order(page.lines), page.differences) == (needs, GOODS, [])
     assert our_steps(job) == {STEP_OF[sold] for sold in needs.keys() & STEP_OF}
     proposal, plan, steps = job.proposal_text, job.plan_text, text_of(*job.steps)
-    order = " ".join(f"{line.item} {line.specification}" for line in job.order_lines)
+    order = " ".join(f"{line.item} {line.specification}" for line in page.lines)
     for text in (link.text, proposal, order, plan):
         assert terabytes(text) == {size}
     for text in (link.text, proposal):
         assert "48 GiB of memory and 600 GiB" in text
-    (host,) = (line for line in job.order_lines if line.supplies == "recovery_host")
+    (host,) = (line for line in page.lines if line.supplies == "recovery_host")
     assert "64 GiB of memory, at least 750 GiB" in plain(host.specification)  # with headroom
     for text in (link.text, proposal, plan, steps):
         assert [value for value in RETENTION if value not in text] == []
@@ -156,9 +157,10 @@ def test_orders_of_two_clusters_add_up_to_the_proposal(team, alice):
 
     assert len(set(sizes)) == 2
     assert terabytes(job.proposal_text) == set(sizes)
-    lines = [line for each in jobs for line in each.order_lines]
+    order_pages = [each.order_page for each in jobs]
+    lines = [line for page in order_pages for line in page.lines]
     assert extras((line.item, line.quantity) for line in lines) == goods
-    assert [each.differences for each in jobs] == [[], []]
+    assert [page.differences for page in order_pages] == [[], []]
     assert [our_steps(each) for each in jobs] == [set(STEP_OF.values())] * 2
 
 
@@ -219,7 +221,8 @@ def test_optional_lines_count_only_if_the_client_selects_them(team, alice, is_se
 
     job.accept_on(link, optional_items=items if is_selected else [])
 
-    assert (job.to_order, job.differences) == (GOODS if is_selected else BACKUP, [])
+    page = job.order_page
+    assert (job.to_order(page.lines), page.differences) == (GOODS if is_selected else BACKUP, [])
     assert our_steps(job) == (set(STEP_OF.values()) if is_selected else set())
 
 
@@ -254,8 +257,8 @@ def test_quote_prices_each_purchase_once(web, team, alice, name, use):
     assert [prices[kind] for kind in sold] == [990_000, 12_000, 660_000]
     assert quantities(job) == GOODS | SERVICES
     assert job.billed == sold
-    job.accept()
-    assert (job.to_order, job.differences) == (sold, [])
+    page = job.accept().order_page
+    assert (job.to_order(page.lines), page.differences) == (sold, [])
 
 
 def test_api_takes_and_returns_the_values(client, team, alice):

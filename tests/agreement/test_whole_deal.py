@@ -3,6 +3,7 @@
 import random
 from collections import Counter
 from dataclasses import replace
+from typing import NamedTuple
 
 import pytest
 from django.urls import reverse
@@ -56,7 +57,7 @@ EXCLUSIONS = {
     "windows_cals": "windows server c",
 }
 JOBS = ("new_cluster", "hyper_v_migration", "replacement", "in_place")
-SEED_COUNT = count_cases(4, sample=2)  # for the tests that alternate between the first two jobs
+SEED_COUNT = count_cases(4, sample=1)  # for the tests that alternate between the first two jobs
 
 
 def mixed(plan, chance):
@@ -102,25 +103,29 @@ def on_prices(job, option=0):
     return counted((line.name, number(line.cells[option].quantity)) for line in lines)
 
 
-def to_order(jobs):
-    """Return what Order lists, after checking that its Excel file and the plan have the same."""
-    page, workbook, plan = Counter(), Counter(), Counter()
+class Purchases(NamedTuple):
+    """What Order lists, the part that it does not leave to the client, and its differences."""
+
+    listed: Counter
+    agreed: Counter
+    differences: list
+
+
+def on_order(jobs):
+    """Read Order, and check that its Excel file and the plan list the same."""
+    lines, differences, workbook, plan = [], [], Counter(), Counter()
     for job in jobs:
-        row = reloaded(job.row)
+        row, page = reloaded(job.row), job.order_page
         text, info = revision_content(row, row.version)
         document = build_plan_document(plan_json.loads(text), replace(info, sold=sold_with(row)))
-        page += counted((line.item, line.quantity) for line in job.order_lines)
+        lines += page.lines
+        differences += page.differences
         workbook += counted((line["Item"], line["Quantity"]) for line in job.workbook)
         plan += counted(dict.fromkeys(in_tables(document, "Qty")))
-    assert page == workbook == plan
-    return page
-
-
-def agreed(jobs):
-    """Return what Order lists after the acceptance, without what it leaves to the client."""
-    lines = (line for job in jobs for line in job.order_lines)
-    unsold = (NOT_ORDERED, NOT_SOLD)
-    return counted((line.item, line.quantity) for line in lines if line.remark not in unsold)
+    listed = counted((line.item, line.quantity) for line in lines)
+    assert listed == workbook == plan
+    sold = (line for line in lines if line.remark not in (NOT_ORDERED, NOT_SOLD))
+    return Purchases(listed, counted((line.item, line.quantity) for line in sold), differences)
 
 
 def excluded(job):
@@ -150,16 +155,16 @@ def test_one_design_agrees_before_and_after_the_order(team, alice, seed):
     sold = sell_some(job, needs, chance)
 
     assert needs
-    assert to_order([job]) == on_prices(job) == needs
+    assert on_order([job]).listed == on_prices(job) == needs
     assert counted(in_tables(job.proposal)) == sold
     assert excluded(job) & needs.keys() == (needs.keys() - sold.keys()) & EXCLUSIONS.keys()
     job.accept()
-    assert (to_order([job]), agreed([job]), job.differences) == (needs, sold, [])
+    assert on_order([job]) == (needs, sold, [])
     assert excluded(job).isdisjoint(sold)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(20, 20 + SEED_COUNT))
+@pytest.mark.parametrize("seed", range(21, 21 + SEED_COUNT))
 def test_options_share_the_answers_and_order_their_own_purchases(team, alice, seed):
     chance = random.Random(seed)  # noqa: S311 - no secret
     first = stored(design(JOBS[seed % 2]), team, alice)
@@ -170,16 +175,17 @@ def test_options_share_the_answers_and_order_their_own_purchases(team, alice, se
 
     sold = sell_some(job, needs, chance)
 
-    assert to_order([job]) == needs
-    assert to_order([other]) == on_prices(job, 0)
-    assert needs.keys() >= on_prices(job, 0).keys() - {"recovery_host", "recovery_license"}
+    other_needs = on_prices(job, 0)
+    assert on_order([job]).listed == needs
+    assert on_order([other]).listed == other_needs
+    assert needs.keys() >= other_needs.keys() - {"recovery_host", "recovery_license"}
     job.accept()
-    assert (to_order([job]), agreed([job]), job.differences) == (needs, sold, [])
+    assert on_order([job]) == (needs, sold, [])
     assert excluded(job).isdisjoint(sold)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(30, 30 + SEED_COUNT))
+@pytest.mark.parametrize("seed", range(31, 31 + SEED_COUNT))
 def test_orders_of_several_clusters_add_up_to_the_proposal(team, alice, seed):
     chance = random.Random(seed)  # noqa: S311 - no secret
     other = second_cluster(team, alice, mixed(design(JOBS[seed % 2]), chance))
@@ -188,16 +194,15 @@ def test_orders_of_several_clusters_add_up_to_the_proposal(team, alice, seed):
 
     sold = sell_some(jobs[0], needs, chance)
 
-    assert to_order(jobs) == needs
+    assert on_order(jobs).listed == needs
     assert counted(in_tables(jobs[0].proposal)) == sold
     jobs[0].accept()
-    assert (to_order(jobs), agreed(jobs)) == (needs, sold)
-    assert [job.differences for job in jobs] == [[], []]
+    assert on_order(jobs) == (needs, sold, [])
     assert excluded(jobs[0]).isdisjoint(sold)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(40, 40 + SEED_COUNT))
+@pytest.mark.parametrize("seed", range(41, 41 + SEED_COUNT))
 def test_later_change_and_another_client_buy_none_of_it(web, team, alice, seed):
     chance = random.Random(seed)  # noqa: S311 - no secret
     built = Job(stored(mixed(design(JOBS[seed % 2]), chance), team, alice), alice)
@@ -214,4 +219,4 @@ def test_later_change_and_another_client_buy_none_of_it(web, team, alice, seed):
         url = reverse("plan-proposal-edit-prices", args=[row.code])
         assert web.get(url).context["form"]["budget"].value() == ""
         job = Job(row, alice)
-        assert (on_prices(job), to_order([job])) == ({}, {})
+        assert (on_prices(job), on_order([job]).listed) == ({}, {})

@@ -44,7 +44,16 @@ def order_on_pages(deal):
     }
 
 
+def revision_on_pages(deal):
+    """Return the parts of the pages that change while a revision is published."""
+    client_page = deal.client_page().texts("//main")
+    heading = deal.page("plan-proposal-send", "B").texts("//h1")[0]
+    state = deal.text("plan", "B"), deal.line("B"), heading.endswith("ready to send")
+    return client_page, state
+
+
 def test_order_stays_while_a_revision_is_sent_declined_and_withdrawn(ordered):
+    without_revision = revision_on_pages(ordered)
     before = order_on_pages(ordered)
     assert before["api"][:2] == (True, ordered.total(1, "B"))
     assert "Design changed" in before["options"][0]
@@ -57,20 +66,9 @@ def test_order_stays_while_a_revision_is_sent_declined_and_withdrawn(ordered):
     assert order_on_pages(ordered) == before
     ordered.decline(2)
     assert order_on_pages(ordered) == before
-
-
-def test_withdrawing_a_revision_restores_the_pages(ordered):
-    def pages():
-        client_page = ordered.client_page().texts("//main")
-        heading = ordered.page("plan-proposal-send", "B").texts("//h1")[0]
-        state = ordered.text("plan", "B"), ordered.line("B"), heading.endswith("ready to send")
-        return order_on_pages(ordered), client_page, state
-
-    before = pages()
-    ordered.publish().decline(2)
     ordered.withdraw(2)
-
-    assert pages() == before
+    assert order_on_pages(ordered) == before
+    assert revision_on_pages(ordered) == without_revision
 
 
 def test_client_reaches_the_order_and_its_dates_from_a_declined_revision(ordered):
