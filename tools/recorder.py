@@ -22,6 +22,7 @@ import pytest
 
 SOURCE_FOLDERS = ("planner", "clusterwright")
 TOOL_ID = sys.monitoring.COVERAGE_ID
+SUFFIX = ".jsonl.zst"
 COLLECTION = ""  # stands for the lines that run before the first test
 
 
@@ -32,7 +33,10 @@ class Record(NamedTuple):
 
 
 def read_records(folder: Path) -> Iterator[Record]:
-    for path in sorted(folder.glob("*.jsonl.zst")):
+    paths = sorted(folder.glob(f"*{SUFFIX}"))
+    if not paths:
+        raise SystemExit(f"{folder} has no records. Create them as CONTRIBUTING.md describes.")
+    for path in paths:
         with zstd.open(path, "rt") as file:
             for line in file:
                 test, seconds, lines = json.loads(line)
@@ -48,6 +52,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
     """Start before Django loads, so that the lines that run on import are recorded."""
     if folder := early_config.known_args_namespace.record:
+        is_worker = "PYTEST_XDIST_WORKER" in os.environ
+        if not is_worker and any(folder.glob(f"*{SUFFIX}")):
+            raise pytest.UsageError(f"{folder} already has records. Delete them or choose another.")
         early_config.pluginmanager.register(Recorder(early_config.rootpath, folder))
 
 
@@ -57,7 +64,7 @@ class Recorder:
         self.sources = tuple(f"{root}/{name}/" for name in SOURCE_FOLDERS)
         self.executed: list[tuple[CodeType, int]] = []
         folder.mkdir(parents=True, exist_ok=True)
-        self.path = folder / f"{os.getpid()}.jsonl.zst"
+        self.path = folder / f"{os.getpid()}{SUFFIX}"
         events = sys.monitoring.events
         sys.monitoring.use_tool_id(TOOL_ID, "recorder")
         sys.monitoring.register_callback(TOOL_ID, events.PY_START, self._watch)
