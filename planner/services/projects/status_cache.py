@@ -79,8 +79,8 @@ def refresh_newest_statuses(
     """Refresh up to ``limit`` expired projects of these plans, and return their number.
 
     The most recently changed ones go first. Call this before sorting a list by who has to act next.
-    The worker refreshes the rest, for example after a software update. If the list ``may_lag``, it
-    also gets those whose last status the list can show meanwhile.
+    The worker refreshes the rest, for example after a software update. If the list ``may_lag``, a
+    project that still has its last status is left to the worker too.
     """
     is_expired = Q(waiting_on=None)
     if not may_lag:
