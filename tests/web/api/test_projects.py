@@ -122,6 +122,7 @@ def test_comments_can_be_created_replied_to_and_resolved(ask, alice, bob, row):
     assert ask(bob, "DELETE", mine).status_code == 409
 
 
+@pytest.mark.usefixtures("uploads_read_here")
 def test_workbook_import_saves_same_changes_as_preview(ask, alice, row, client):
     page = f"plans/{row.code}/"
     book = openpyxl.load_workbook(BytesIO(ask(alice, "GET", f"{page}registers.xlsx").content))

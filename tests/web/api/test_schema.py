@@ -40,7 +40,7 @@ def _one_connection():
 
 @pytest.mark.very_slow
 @pytest.mark.django_db
-@pytest.mark.usefixtures("_one_connection")
+@pytest.mark.usefixtures("_one_connection", "cluster_reports_here")
 def test_responses_to_generated_requests_conform_to_openapi_schema(alice, team):
     row = create_plan(team=team, plan=a_plan(a_node()), by=alice)
     _, token = create_token(user=alice, name="Test", scope="write", days=1)

@@ -7,6 +7,8 @@ from planner.engine.change_plan import change_plan
 from planner.engine.core.editing.rename_detection import apply_renames
 from planner.engine.core.paths import change_part
 from planner.engine.core.running.corrections import apply_corrections
+from planner.engine.documents.build_progress import step_progress
+from planner.services.build.build_records import mark_tasks_complete
 from planner.services.plans.merging import ConflictChoices
 from planner.services.plans.today import update_option
 from tests.change_plan.running_clusters import more_memory, sound
@@ -63,3 +65,14 @@ def regroup_waves(option, by):
     after = change_plan(reloaded(option).document)
     waves = (task for task in before.tasks if task.kind == "move_vms")
     return next(task for task in waves if after.find(task.key).work.vms != task.work.vms)
+
+
+def complete_waves(row, by, *names):
+    """Record the steps of these waves without opening a page."""
+    row = reloaded(row)
+    keys = tuple(f"move_vms.{name}" for name in names)
+    tasks = (task for group in step_progress(row.document, []) for task in group.tasks)
+    in_waves = (task for task in tasks if task.key.endswith(keys) or task.step.task_key in keys)
+    done = [(task, place) for task in in_waves for place in task.places]
+    assert done
+    mark_tasks_complete(row=row, done=done, by=by)

@@ -31,7 +31,7 @@ def row(team, alice):
 
 
 @pytest.fixture
-def web(sign_in, alice):
+def web(sign_in, alice, uploads_read_here):
     return sign_in(alice)
 
 
@@ -51,7 +51,8 @@ def upload(web, row, data, name="registers.xlsx"):
     return web.post(address, {"file": SimpleUploadedFile(name, data)})
 
 
-def test_imported_serial_number_is_previewed_before_saving(row, web):
+def test_imported_serial_number_is_previewed_before_saving(row, sign_in, alice):
+    web = sign_in(alice)  # Unlike the fixture, this leaves the upload to a real subprocess.
     shown = upload(web, row, filled_in(web, row, "Serial number", "7XK2"))
 
     assert "7XK2" in shown.text

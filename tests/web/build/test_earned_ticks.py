@@ -43,17 +43,41 @@ from tests.support.stages import (
 )
 from tests.web.design.pages import text_of
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("module_jobs")]
 
 NOTE = "The test VM stopped for <b>40 seconds"
 
 
+@pytest.fixture(scope="module")
+def module_jobs(module_team, module_stub_proposal_pdf):
+    team, alice = module_team
+    answers = {"client": "Fabrikam", "storage": "iscsi"}
+    built = job_at("built", team, alice, quick_start(answers))
+    pass_tests(built, alice)
+    in_domain = quick_start(answers | {"domain": "corp.example.com"})
+    return {
+        "built": built,
+        "ordered": job_at("ordered", team, alice, in_domain),
+        "kept host": job_at("ordered", team, alice, one_kept_host()),
+    }
+
+
 @pytest.fixture
-def built(team, alice):
+def built(module_jobs, db):
     """Every step is done, and every acceptance test has passed."""
-    row = job_at("built", team, alice, quick_start({"client": "Fabrikam", "storage": "iscsi"}))
-    pass_tests(row, alice)
-    return row
+    return reloaded(module_jobs["built"])
+
+
+@pytest.fixture
+def ordered(module_jobs, db):
+    """A new cluster in the domain corp.example.com."""
+    return reloaded(module_jobs["ordered"])
+
+
+@pytest.fixture
+def migration(module_jobs, db):
+    """An ordered migration, in which a kept host joins the cluster later."""
+    return reloaded(module_jobs["kept host"])
 
 
 def state_of(web, row, title):
@@ -271,16 +295,14 @@ def test_failure_is_cleared_only_on_all_of_the_nodes_that_had_it(built, alice):
     assert not coverage_of(built).failed
 
 
-def test_report_of_another_cluster_builds_nothing(team, alice):
-    row = job_at("ordered", team, alice, quick_start({"client": "Fabrikam", "storage": "iscsi"}))
-
-    store_report(row, alice, on_nodes(passed_report(row.document), "LAB1", "LAB2"))
-    assert current_status(row).stage == "ordered"
-    row = reloaded(row)
+def test_report_of_another_cluster_builds_nothing(ordered, alice):
+    store_report(ordered, alice, on_nodes(passed_report(ordered.document), "LAB1", "LAB2"))
+    assert current_status(ordered).stage == "ordered"
+    row = reloaded(ordered)
     assert document_info(row, row.revisions.get(number=row.version))["evidence"] == []
 
-    upload_report(row, alice)
-    assert current_status(row).stage == "built"
+    upload_report(ordered, alice)
+    assert current_status(ordered).stage == "built"
 
 
 def test_only_the_option_that_was_published_as_built_is_built(team, alice):
@@ -292,9 +314,8 @@ def test_only_the_option_that_was_published_as_built_is_built(team, alice):
     assert [plan_stage(reloaded(row)).is_built for row in options] == [True, False]
 
 
-def test_step_does_not_earn_the_tick_of_one_that_was_split_off(web, team, alice):
-    row = job_at("ordered", team, alice, quick_start({"client": "Fabrikam", "storage": "iscsi"}))
-    progress = open_progress(web, row)
+def test_step_does_not_earn_the_tick_of_one_that_was_split_off(web, ordered):
+    progress = open_progress(web, ordered)
     numbers = {step.key: step.number for step in progress.steps}
 
     done = progress.tick(numbers["run-acceptance-tests"]).done
@@ -336,15 +357,13 @@ def test_validation_does_not_open_on_a_former_clients_report(web, built, alice):
         ("", True),
     ],
 )
-def test_namesakes_in_another_domain_earn_no_validation(team, alice, suffix, counts):
-    plan = quick_start({"client": "Fabrikam", "storage": "iscsi", "domain": "corp.example.com"})
-    row = job_at("ordered", team, alice, plan)
-    names = (f"{node.name}{suffix}" for node in plan.nodes)
+def test_namesakes_in_another_domain_earn_no_validation(ordered, alice, suffix, counts):
+    names = (f"{node.name}{suffix}" for node in ordered.document.nodes)
 
-    store_report(row, alice, on_nodes(passed_report(plan), *names))
+    store_report(ordered, alice, on_nodes(passed_report(ordered.document), *names))
 
-    assert coverage_of(row).has_passed == counts
-    assert (current_status(row).stage == "built") == counts
+    assert coverage_of(ordered).has_passed == counts
+    assert (current_status(ordered).stage == "built") == counts
 
 
 def results_by_number(row):
@@ -360,9 +379,8 @@ def repeated_tests(plan):
 
 
 @pytest.mark.parametrize("has_trials", [False, True])
-def test_test_of_the_first_round_is_due_again_for_a_host_that_joins(web, team, alice, has_trials):
-    plan = one_kept_host()
-    row = job_at("ordered", team, alice, plan)
+def test_test_of_the_first_round_is_due_again_for_a_host_that_joins(web, migration, has_trials):
+    row, plan = migration, migration.document
     number = next(test.number for test in repeated_tests(plan) if bool(test.trials) == has_trials)
 
     submit(open_page(web, "plan-acceptance-tests", row, at=number), "Passed on HV01, next test")
@@ -372,10 +390,9 @@ def test_test_of_the_first_round_is_due_again_for_a_host_that_joins(web, team, a
     assert results_by_number(row)[number].is_done
 
 
-def test_result_without_a_node_counts_for_the_rounds_that_were_run(team, alice):
+def test_result_without_a_node_counts_for_the_rounds_that_were_run(migration, alice):
     """Version 1.9.0 stored one result for all trials."""
-    plan = one_kept_host()
-    row = reloaded(job_at("ordered", team, alice, plan))
+    row, plan = migration, migration.document
     number = next(test.number for test in repeated_tests(plan) if test.trials)
     mark_tasks_complete(row=row, done=[(results_by_number(row)[number], "")], by=alice)
     assert results_by_number(row)[number].places_with("done") == ["HV01"]
@@ -387,11 +404,9 @@ def test_result_without_a_node_counts_for_the_rounds_that_were_run(team, alice):
     assert results_by_number(row)[number].is_done
 
 
-def test_tests_page_finishes_a_round_before_it_starts_the_next(web, team, alice):
-    plan = one_kept_host()
-    row = job_at("ordered", team, alice, plan)
-    first_round, _ = acceptance_rounds(plan).values()
-    page, shown = open_page(web, "plan-acceptance-tests", row), []
+def test_tests_page_finishes_a_round_before_it_starts_the_next(web, migration):
+    first_round, _ = acceptance_rounds(migration.document).values()
+    page, shown = open_page(web, "plan-acceptance-tests", migration), []
 
     for _ in first_round.tests:
         shown.append(page.response.context["selected"].task.number)

@@ -35,20 +35,28 @@ from tests.support.waves import (
     wave_steps,
     waves,
 )
+from tests.web.build.progress import complete_waves
+from tests.web.design.pages import browser_of
 from tests.web.design.waves.progress import today_of
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("module_row")]
 
 NAMES = [f"App{letter}" for letter in "ABCDEFGHIJKL"]
 
 
-@pytest.fixture
-def row(web, team, alice):
-    """A migration of twelve imported VMs, whose pilot has been recorded."""
-    row = create_plan(team=team, plan=empty_migration(), by=alice)
+@pytest.fixture(scope="module")
+def module_row(module_team):
+    team, alice = module_team
+    row, web = create_plan(team=team, plan=empty_migration(), by=alice), browser_of(alice)
     import_export(web, row, NAMES)
     record_wave(web, row, "pilot")
     return row
+
+
+@pytest.fixture
+def row(module_row, db):
+    """A migration of twelve imported VMs, whose pilot has been recorded."""
+    return reloaded(module_row)
 
 
 def last_task_step(web, row, key="retire-vcenter"):
@@ -216,7 +224,7 @@ def test_next_import_starts_from_the_clusters_that_were_chosen(web, team, alice)
 
 def test_edit_after_a_wave_keeps_rows_of_several_vms_whole(web, team, alice):
     row = with_sizes(team, alice, "Web: 6 x 2/8/100; DB: 2 x 8/32/500")
-    record_wave(web, row, "pilot")
+    complete_waves(row, alice, "pilot")
     web_row, _ = reloaded(row).document.vms
 
     edit_sizes(web, row, {"DB: vCPUs": "4"})
@@ -231,7 +239,7 @@ def with_sizes(team, user, vms):
 
 def test_added_vm_does_not_take_the_place_of_a_migrated_one_of_its_size(web, team, alice):
     row = with_sizes(team, alice, "Big: 3 x 4/16/400; Old: 1 x 2/8/100")
-    record_wave(web, row, "pilot")
+    complete_waves(row, alice, "pilot")
 
     edit_sizes(web, row, {"Old: quantity": "0"}, {"name": "Other", "count": "1"})
 
@@ -245,9 +253,9 @@ def option(team, alice):
     return create_project(team=team, plan=change, by=alice)
 
 
-def test_second_rename_of_migrated_vms_adds_no_row(web, option):
+def test_second_rename_of_migrated_vms_adds_no_row(web, option, alice):
     edit_sizes(web, option, {"DB: name": "SQL"})
-    record_all(web, option)
+    record_all(option, alice)
 
     edit_sizes(web, option, {"SQL: name": "Data", "SQL: vCPUs": "4"})
 
@@ -258,8 +266,8 @@ def test_second_rename_of_migrated_vms_adds_no_row(web, option):
     assert len(migrated(option)) == 8
 
 
-def test_today_keeps_the_vms_that_an_option_has_moved(web, option, alice):
-    record_all(web, option)
+def test_today_keeps_the_vms_that_an_option_has_moved(option, alice):
+    record_all(option, alice)
 
     save(today_of(option), alice, lambda plan: replace(plan, vms=plan.vms[:1]))
 
@@ -280,7 +288,7 @@ def test_migrated_vms_do_not_pass_to_another_client(row, alice, meaning):
 def test_erasing_a_client_removes_its_name_from_recorded_vms(web, team, alice):
     row = create_plan(team=team, plan=empty_migration(), by=alice)
     import_export(web, row, [f"Zebrafish-{name}" for name in NAMES])
-    record_wave(web, row, "pilot")
+    complete_waves(row, alice, "pilot")
 
     list(redact_team(team, client_pattern(["Zebrafish"])))
 
@@ -296,7 +304,7 @@ def test_vms_that_are_off_for_their_cutover_stay_in_a_started_migration(web, row
 
 
 def test_old_cluster_is_not_retired_while_the_option_lacks_a_vm_of_today(web, option, alice):
-    record_all(web, option)
+    record_all(option, alice)
     today = today_of(option)
     added = replace(today.document.vms[0], name="Payroll", count=1)
     save(today, alice, lambda plan: replace(plan, vms=(*plan.vms, added)), all_options=False)
@@ -312,9 +320,8 @@ def counts(row):
     return {vm.name: vm.count for vm in reloaded(row).document.vms}
 
 
-def record_all(web, row):
-    for name in waves(row):
-        record_wave(web, row, name)
+def record_all(row, user):
+    complete_waves(row, user, *waves(row))
 
 
 def undo_last(row, user):
@@ -322,8 +329,8 @@ def undo_last(row, user):
     undo_save(row=row, number=row.version, by=user)
 
 
-def test_row_that_is_renamed_and_resized_in_today_stays_one_row(web, option):
-    record_all(web, option)
+def test_row_that_is_renamed_and_resized_in_today_stays_one_row(web, option, alice):
+    record_all(option, alice)
 
     edit_sizes(web, today_of(option), {"DB: name": "SQL", "DB: vCPUs": "4"})
 
@@ -333,7 +340,7 @@ def test_row_that_is_renamed_and_resized_in_today_stays_one_row(web, option):
 
 def test_restore_across_two_renames_adds_no_vm(web, team, alice):
     row = with_sizes(team, alice, "Big: 3 x 4/16/400; Old: 1 x 2/8/100")
-    record_wave(web, row, "pilot")
+    complete_waves(row, alice, "pilot")
     edit_sizes(web, row, {"Old: name": "Second"})
     edit_sizes(web, row, {"Second: name": "Third"})
 
@@ -343,7 +350,7 @@ def test_restore_across_two_renames_adds_no_vm(web, team, alice):
 
 
 def test_undoing_a_split_of_migrated_vms_adds_none(web, option, alice):
-    record_all(web, option)
+    record_all(option, alice)
     edit_sizes(web, option, {"Web: quantity": "4"}, {"name": "Shop", "count": "2", "origin": "Web"})
 
     undo_last(option, alice)
@@ -353,7 +360,7 @@ def test_undoing_a_split_of_migrated_vms_adds_none(web, option, alice):
 
 def test_undo_in_today_drops_no_migrated_vm(web, option, alice):
     edit_sizes(web, today_of(option), {}, {"name": "Payroll", "count": "1"})
-    record_all(web, option)
+    record_all(option, alice)
 
     undo_last(today_of(option), alice)
 
@@ -367,7 +374,7 @@ def test_going_back_takes_no_vm_for_a_migrated_one_of_its_size(web, team, alice,
     import_export(web, row, ["Gone"])
     earlier = reloaded(row).version
     import_export(web, row, ["Moved"])
-    record_wave(web, row, "pilot")
+    complete_waves(row, alice, "pilot")
 
     if way == "undo":
         undo_last(row, alice)
@@ -377,9 +384,8 @@ def test_going_back_takes_no_vm_for_a_migrated_one_of_its_size(web, team, alice,
     assert (counts(row), migrated(row)) == ({"Gone": 1, "Moved": 1}, {"Moved"})
 
 
-def test_wave_stays_recorded_while_the_deletion_of_its_sources_does(web, row):
-    for name in list(waves(row))[1:]:
-        record_wave(web, row, name)
+def test_wave_stays_recorded_while_the_deletion_of_its_sources_does(web, row, alice):
+    complete_waves(row, alice, *list(waves(row))[1:])
     deletion = last_task_step(web, row).number
     progress = open_progress(web, row).tick(deletion)
     (wave,) = wave_steps(progress, "pilot")

@@ -126,6 +126,7 @@ def test_uploaded_validation_report_is_compared_with_predicted_results(sign_in, 
     assert any("No test failed" in text for text in rows)
 
 
+@pytest.mark.usefixtures("uploads_read_here")
 def test_duplicate_report_upload_is_not_stored_again(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA)
@@ -146,6 +147,7 @@ def test_duplicate_report_upload_is_not_stored_again(sign_in, alice, row):
     ],
     ids=["empty", "pdf", "sign-in page", "half"],
 )
+@pytest.mark.usefixtures("uploads_read_here")
 def test_invalid_report_file_is_rejected_with_specific_error(sign_in, alice, row, data, message):
     page = upload(sign_in(alice), row, data)
 
@@ -155,6 +157,7 @@ def test_invalid_report_file_is_rejected_with_specific_error(sign_in, alice, row
 
 
 @pytest.mark.parametrize(("spare_bytes", "is_stored"), [(0, True), (-1, False)])
+@pytest.mark.usefixtures("uploads_read_here")
 def test_report_above_the_size_limit_is_refused_instead_of_cut_off(
     sign_in, alice, row, monkeypatch, spare_bytes, is_stored
 ):
@@ -165,6 +168,7 @@ def test_report_above_the_size_limit_is_refused_instead_of_cut_off(
     assert models.ValidationFile.objects.exists() is is_stored
 
 
+@pytest.mark.usefixtures("uploads_read_here")
 def test_upload_asks_user_to_remove_a_report_when_plan_has_maximum_number_of_reports(
     sign_in, alice, row, monkeypatch
 ):
@@ -175,6 +179,7 @@ def test_upload_asks_user_to_remove_a_report_when_plan_has_maximum_number_of_rep
     assert "Remove an existing report, then upload this report again" in page.text
 
 
+@pytest.mark.usefixtures("uploads_read_here")
 def test_validation_page_warns_when_plan_changed_since_report(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA)
@@ -202,6 +207,7 @@ def test_report_content_and_file_name_are_html_escaped(sign_in, alice, row):
     assert "&lt;script&gt;alert(1)" in page.text
 
 
+@pytest.mark.usefixtures("uploads_read_here")
 def test_report_is_served_as_attachment_with_nosniff(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA, 'a "report".htm')
@@ -215,6 +221,7 @@ def test_report_is_served_as_attachment_with_nosniff(sign_in, alice, row):
     assert re.match(r"attachment; filename=", answer["Content-Disposition"])
 
 
+@pytest.mark.usefixtures("uploads_read_here")
 def test_report_is_removed_only_after_confirmation(sign_in, alice, row):
     web = sign_in(alice)
     upload(web, row, DATA)
@@ -231,6 +238,7 @@ def test_report_is_removed_only_after_confirmation(sign_in, alice, row):
     assert not models.ValidationFile.objects.exists()
 
 
+@pytest.mark.usefixtures("uploads_read_here")
 def test_report_returns_404_under_url_of_other_plan(sign_in, alice, row, team):
     other = create_plan(team=team, plan=replace(a_plan(), title="Other"), by=alice)
     web = sign_in(alice)
@@ -241,6 +249,7 @@ def test_report_returns_404_under_url_of_other_plan(sign_in, alice, row, team):
         assert web.get(reverse(name, args=[row.code, file.code])).status_code == 404
 
 
+@pytest.mark.usefixtures("uploads_read_here")
 def test_viewer_sees_reports_without_upload_or_remove_controls(sign_in, alice, bob, row):
     upload(sign_in(alice), row, DATA)
     models.Membership.objects.filter(user=bob).update(role="viewer")

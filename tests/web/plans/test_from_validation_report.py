@@ -34,6 +34,7 @@ def question_in(page):
     ("category", "preselected", "answer"),
     [("Cluster Configuration", "yes", "no"), ("Network", "no", "yes")],
 )
+@pytest.mark.usefixtures("uploads_read_here")
 def test_report_becomes_a_plan_with_the_clients_hardware_and_its_failures(
     web, team, category, preselected, answer
 ):
@@ -76,6 +77,7 @@ def test_first_step_takes_the_report_of_a_running_cluster(web, team):
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )
+@pytest.mark.usefixtures("uploads_read_here")
 def test_unsuitable_file_is_refused_with_the_cause(web, team, data, name, cause):
     (message,) = upload(web, team, data, name).context["form"].errors["file"]
 
@@ -83,6 +85,7 @@ def test_unsuitable_file_is_refused_with_the_cause(web, team, data, name, cause)
     assert not PlanRow.objects.exists()
 
 
+@pytest.mark.usefixtures("uploads_read_here")
 def test_altered_copy_of_the_report_is_refused(web, team):
     values = question_in(upload(web, team, failed_report()))
 

@@ -21,17 +21,24 @@ from planner.services.workload.vm_uploads import request_reading
 from tests.support.exports import rvtools, vm_row
 from tests.support.jobs import open_page
 from tests.support.pages import form_data, markup
-from tests.support.projects import a_project, accept, release
+from tests.support.projects import a_project, accept, plans_of, release
 from tests.support.stored import now
 from tests.support.vm_imports import add_export
 from tests.web.design.pages import open_step
 
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("module_project")]
+
 WARNING = "The options have different"
 
 
+@pytest.fixture(scope="module")
+def module_project(module_team):
+    return a_project(*module_team)
+
+
 @pytest.fixture
-def project(team, alice):
-    return a_project(team, alice)
+def project(module_project, db):
+    return dict(sorted(plans_of(module_project["A"]).items()))
 
 
 @pytest.fixture

@@ -24,13 +24,24 @@ from tests.support.jobs import (
     three_nic_plan,
 )
 from tests.support.projects import a_running_project, current_status, reloaded, with_node
-from tests.support.stages import go_live, summaries
-from tests.web.design.pages import Page, open_step, press
+from tests.support.stages import go_live, list_row, summaries
+from tests.web.design.pages import Page, open_step, press, text_of
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("module_cluster")]
 
 NOTHING_BOUGHT = "Nothing has been bought"
 PAGES = ("plan", "plan-findings", "plan-questions", "plan-wizard-result", "plan-documents")
+
+
+@pytest.fixture(scope="module")
+def module_cluster(module_team, module_stub_proposal_pdf):
+    return job_at("operation", *module_team)
+
+
+@pytest.fixture
+def built(module_cluster, db):
+    """A cluster in operation."""
+    return reloaded(module_cluster)
 
 
 def problem_titles(web, row):
@@ -53,9 +64,7 @@ def with_setting_to_fix():
 
 
 @pytest.mark.everyday
-def test_fix_for_a_cluster_in_operation_is_a_change_and_the_risk_stays(web, team, alice):
-    built = job_at("operation", team, alice)
-
+def test_fix_for_a_cluster_in_operation_is_a_change_and_the_risk_stays(web, built, alice):
     choices = open_page(web, "plan-findings", built).follow("Plan the fix")
     assert PlanRow.objects.count() == 1
     option = press(choices, "Plan these changes").row
@@ -118,9 +127,7 @@ def test_fix_in_the_wizard_applies_at_once_until_the_acceptance(web, team, alice
     assert RISK not in problem_titles(web, row)
 
 
-def test_pages_of_a_cluster_in_operation_ask_for_no_earlier_stage(web, team, alice):
-    built = job_at("operation", team, alice)
-
+def test_pages_of_a_cluster_in_operation_ask_for_no_earlier_stage(web, built, alice):
     pages = [open_page(web, route, built) for route in (*PAGES, "plan-order")]
     pages.append(open_link(client_link(built, alice, shows="all")))
 
@@ -132,8 +139,8 @@ def test_pages_of_a_cluster_in_operation_ask_for_no_earlier_stage(web, team, ali
 
 
 @pytest.mark.parametrize("stage", ["built", "operation"])
-def test_forms_say_that_they_correct_the_record_only_in_operation(web, team, alice, stage):
-    row = job_at(stage, team, alice)
+def test_forms_say_that_they_correct_the_record_only_in_operation(web, team, alice, built, stage):
+    row = built if stage == "operation" else job_at(stage, team, alice)
 
     forms = [open_step(web, row, "nodes"), open_page(web, "plan-servers", row)]
 
@@ -143,13 +150,13 @@ def test_forms_say_that_they_correct_the_record_only_in_operation(web, team, ali
         assert (change_url in page.tree.xpath("//main//a/@href")) is (stage == "operation")
 
 
-def test_clients_link_shows_the_result_once_the_cluster_is_in_operation(team, alice):
-    headings = {}
-    for stage in ("built", "operation"):
-        headings[stage] = open_link(client_link(job_at(stage, team, alice), alice)).texts("//h2")
+def test_clients_link_shows_the_result_once_the_cluster_is_in_operation(team, alice, built):
+    rows = (job_at("built", team, alice), built)
 
-    assert "What happens next" in headings["built"]
-    assert "What happens next" not in headings["operation"]
+    before, after = (open_link(client_link(row, alice)).texts("//h2") for row in rows)
+
+    assert "What happens next" in before
+    assert "What happens next" not in after
 
 
 def test_recorded_work_advances_a_job_without_a_proposal(web, team, alice):
@@ -158,13 +165,13 @@ def test_recorded_work_advances_a_job_without_a_proposal(web, team, alice):
     complete_steps(row, alice, slice(1))
 
     assert "has begun" in warnings(open_page(web, "plan-findings", row).follow("Fix"))
-    assert "Finish the build" in web.get(reverse("plans")).text
+    assert "Finish the build" in text_of(list_row(web, row))
     assert "can be built" in open_page(web, "plan-wizard-result", row).text
 
     complete_steps(row, alice, slice(1, None))
 
     assert open_page(web, "plan-wizard-result", row).texts("//h1") == ["The cluster has been built"]
-    assert "Create a proposal" not in web.get(reverse("plans")).text
+    assert "Create a proposal" not in text_of(list_row(web, row))
     go_live(web, row)
     assert current_status(row).stage == "operation"
 
@@ -194,7 +201,7 @@ def test_desk_checks_leave_a_proposal_that_awaits_an_answer_at_its_stage(web, te
     complete_steps(row, alice, slice(2))
 
     assert not warnings(open_page(web, "plan-findings", row).follow("Fix"))
-    assert "Decision from Fabrikam Dental" in web.get(reverse("plans")).text
+    assert "Decision from Fabrikam Dental" in text_of(list_row(web, row))
 
 
 def test_option_that_was_never_built_needs_nothing(web, team, alice):
@@ -248,9 +255,7 @@ def test_guest_sees_a_cluster_in_operation_and_gets_no_fix(web, team, alice):
     assert reloaded(built).version == built.version
 
 
-def test_plan_a_change_asks_first_and_then_shows_the_tasks(web, team, alice):
-    built = job_at("operation", team, alice)
-
+def test_plan_a_change_asks_first_and_then_shows_the_tasks(web, built):
     choices = open_page(web, "plan", built).follow("Plan a change")
     press(choices, "Plan these changes")
 
@@ -271,8 +276,7 @@ def test_plan_a_change_asks_first_and_then_shows_the_tasks(web, team, alice):
 
 
 @pytest.mark.parametrize("data", [{}, {"planned": "other"}])
-def test_plan_a_change_opens_the_change_that_exists(web, team, alice, data):
-    built = job_at("operation", team, alice)
+def test_plan_a_change_opens_the_change_that_exists(web, built, data):
     url = reverse("plan-change", args=[built.code])
     first = {"version": built.version, "add_nodes": "1"}
     option = Page(web, web.post(url, first, follow=True)).row
@@ -289,13 +293,14 @@ def test_option_that_was_not_built_never_goes_into_operation(web, team, alice, d
     built = add_option(row=unbuilt, by=alice)
     complete_steps(unbuilt, alice, slice(desk_checks))
     complete_steps(built, alice)
+    project_count = Project.objects.count()
 
     go_live(web, built)
     web.post(reverse("plan-change", args=[unbuilt.code]), {"planned": "other"})
 
     assert plan_stage(reloaded(built)).is_in_operation
     assert plan_stage(reloaded(unbuilt)).is_not_chosen
-    assert Project.objects.count() == 1
+    assert Project.objects.count() == project_count
     assert "in operation" not in main_text(open_link(client_link(unbuilt, alice, "design")))
     assert open_page(web, "plan", unbuilt).follow("Open option B").row == built
     change = open_page(web, "plan-proposal", unbuilt).follow("Plan a change")
@@ -325,7 +330,7 @@ def test_desk_check_leaves_the_way_to_send_a_draft(web, team, alice):
     assert send.path == reverse("plan-proposal-send", args=[row.code])
 
 
-def test_change_can_be_declined_and_reconsidered_in_operation(web, team, alice):
+def test_change_can_be_declined_and_reconsidered_in_operation(web, built):
     def object_with(page, name):
         (key,) = page.tree.xpath(f"//button[@name='{name}']/@value")
         form = page.tree.get_element_by_id("objections")
@@ -334,7 +339,7 @@ def test_change_can_be_declined_and_reconsidered_in_operation(web, team, alice):
     def changes(page):
         return page.texts("//ol[@aria-label='Recommended changes']/li//b")
 
-    first = open_page(web, "plan-change", job_at("operation", team, alice))
+    first = open_page(web, "plan-change", built)
 
     declined = object_with(first, "decline")
     again = object_with(declined, "reconsider")
@@ -344,8 +349,8 @@ def test_change_can_be_declined_and_reconsidered_in_operation(web, team, alice):
 
 
 @pytest.mark.parametrize("stage", ["accepted", "ordered", "operation"])
-def test_send_counts_the_questions_that_are_due_next(web, team, alice, stage):
-    row = job_at(stage, team, alice)
+def test_send_counts_the_questions_that_are_due_next(web, team, alice, built, stage):
+    row = built if stage == "operation" else job_at(stage, team, alice)
 
     due = open_page(web, "plan-questions", row).response.context
     on_send = open_page(web, "plan-proposal-send", row).response.context["due_questions"]

@@ -27,18 +27,24 @@ from tests.support.builders import a_node
 from tests.support.projects import a_bare_project, accept, current_status, plans_of, release
 from tests.support.stages import summaries
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("module_project")]
 
 
-@pytest.fixture
-def project(team, alice):
-    """Return a project's alternative plans, keyed by option letter; option B has two nodes."""
+@pytest.fixture(scope="module")
+def module_project(module_team):
+    team, alice = module_team
     project = a_bare_project(team, alice)
     nodes = (a_node("HV01", serial="CZ1"), a_node("HV02", memory_gib=64))
     save_plan(
         row=project["B"], plan=replace(snapshot(project["B"]), nodes=nodes), version=1, by=alice
     )
-    return plans_of(project["A"])
+    return project
+
+
+@pytest.fixture
+def project(module_project, db):
+    """Return a project's alternative plans, keyed by option letter; option B has two nodes."""
+    return plans_of(module_project["A"])
 
 
 def page_of(row):

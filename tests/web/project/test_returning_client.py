@@ -31,7 +31,7 @@ from tests.support.stages import pass_tests, upload_report
 from tests.web.design.pages import browser_of, open_step, plan_empty_change, press, visit
 from tests.web.project.stories import hardware
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("module_cluster")]
 
 ELM = {
     "client": "Elm Clinic",
@@ -79,9 +79,14 @@ def second_cluster(team, by):
     return put_into_operation(second)
 
 
+@pytest.fixture(scope="module")
+def module_cluster(module_team):
+    return new_cluster(*module_team)
+
+
 @pytest.fixture
-def built(team, alice):
-    return new_cluster(team, alice)
+def built(module_cluster, db):
+    return reloaded(module_cluster)
 
 
 def add_node(web, row):

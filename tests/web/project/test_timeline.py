@@ -12,7 +12,7 @@ from tests.support.projects import a_running_project, reloaded, save, with_node
 from tests.support.stages import go_live, mark_as_ordered, publish_plan, submit, upload_report
 from tests.web.design.pages import browser_of
 
-pytestmark = pytest.mark.usefixtures("stub_proposal_pdf")
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("module_row")]
 
 
 def kinds(web, row, **query):
@@ -24,8 +24,10 @@ def invite(row, by):
     audit.record(team=row.team, kind="invitation.made", text="invited gus@x.org", by=by, plan=row)
 
 
-@pytest.fixture
-def row(web, team, alice):
+@pytest.fixture(scope="module")
+def module_row(module_team, module_stub_proposal_pdf):
+    team, alice = module_team
+    web = browser_of(alice)
     row = job_at("ordered", team, alice)
     page = open_page(web, "plan-order", row)
     late = page.response.context["delivery"].end + 3 * WEEK
@@ -35,7 +37,12 @@ def row(web, team, alice):
     publish_plan(row, alice)
     upload_report(row, alice)
     go_live(web, row)
-    return reloaded(row)
+    return row
+
+
+@pytest.fixture
+def row(module_row, db):
+    return reloaded(module_row)
 
 
 def test_history_is_one_timeline(web, row):

@@ -19,14 +19,20 @@ from tests.support.stages import go_live, submit
 from tests.web.design.pages import Page
 from tests.web.project.stories import closed_upgrade
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("module_option")]
 
 OWN_DESIGN = {"planned": "other"}
 
 
+@pytest.fixture(scope="module")
+def module_option(module_team, module_stub_proposal_pdf):
+    return closed_upgrade(*module_team)
+
+
 @pytest.fixture
-def web(sign_in, alice):
-    return sign_in(alice)
+def option(module_option, db):
+    """A memory upgrade that was sold, and closed after its first step."""
+    return reloaded(module_option)
 
 
 def post(web, route, row, data=None):
@@ -44,9 +50,10 @@ def is_question(page):
 
 @pytest.mark.everyday
 @pytest.mark.parametrize("is_sold", [True, False])
-def test_every_way_to_start_a_change_asks(web, team, alice, is_sold):
-    option = closed_upgrade(team, alice, is_sold=is_sold)
-    today = option.running_plan
+def test_every_way_to_start_a_change_asks(web, team, alice, option, is_sold):
+    if not is_sold:
+        option = closed_upgrade(team, alice, is_sold=False)
+    today, plan_count = option.running_plan, PlanRow.objects.count()
 
     pages = [
         open_page(web, "plan-change", today),
@@ -59,13 +66,11 @@ def test_every_way_to_start_a_change_asks(web, team, alice, is_sold):
         pages.append(post(web, "plan-option-add", option))
 
     assert all(map(is_question, pages))
-    assert PlanRow.objects.count() == 2
+    assert PlanRow.objects.count() == plan_count
     assert current_status(option).closed_at
 
 
-def test_work_that_was_carried_out_becomes_today_first(web, team, alice):
-    option = closed_upgrade(team, alice)
-
+def test_work_that_was_carried_out_becomes_today_first(web, option):
     sign_off = submit(open_page(web, "plan-change", option.running_plan), "The work was carried")
     assert sign_off.path == reverse("plan-handover", args=[option.code])
     go_live(web, option)
@@ -75,9 +80,8 @@ def test_work_that_was_carried_out_becomes_today_first(web, team, alice):
 
 @pytest.mark.parametrize("starts_from_copy", [True, False])
 def test_work_that_was_called_off_leaves_today_and_is_asked_about_once(
-    web, team, alice, starts_from_copy
+    web, option, starts_from_copy
 ):
-    option = closed_upgrade(team, alice)
     today = option.running_plan
     question = open_page(web, "plan-change", today)
     assert question.tree.xpath("//main//a[contains(@href, $code)]", code=str(today.code))
@@ -92,8 +96,8 @@ def test_work_that_was_called_off_leaves_today_and_is_asked_about_once(
     assert current_status(option).closed_at
 
 
-def test_corrections_for_partly_done_work_reach_the_next_change(web, team, alice):
-    today = closed_upgrade(team, alice).running_plan
+def test_corrections_for_partly_done_work_reach_the_next_change(web, option, alice):
+    today = option.running_plan
 
     def upgrade_one(plan):
         return replace(plan, nodes=(replace(plan.nodes[0], memory_gib=512), *plan.nodes[1:]))
@@ -105,8 +109,7 @@ def test_corrections_for_partly_done_work_reach_the_next_change(web, team, alice
 
 
 @pytest.mark.parametrize("copy_has", ["nothing", "an option", "an edit"])
-def test_work_that_goes_live_after_all_reaches_the_next_change(web, team, alice, copy_has):
-    option = closed_upgrade(team, alice)
+def test_work_that_goes_live_after_all_reaches_the_next_change(web, option, alice, copy_has):
     later = submit(open_page(web, "plan-change", option.running_plan), "The work was called").row
     if copy_has == "an option":
         post(web, "plan-changes", later, OWN_DESIGN)
@@ -128,8 +131,8 @@ def test_closed_project_without_work_needs_no_answer(web, team, alice, route):
     assert memory_before(post(web, route, option.running_plan, OWN_DESIGN)) == {256}
 
 
-def test_guest_cannot_answer(team, alice):
-    today = closed_upgrade(team, alice).running_plan
+def test_guest_cannot_answer(option):
+    today = option.running_plan
     url = reverse("plan-change", args=[today.code])
 
     response = editing_guest(today).post(url, {"work": "called-off"})
