@@ -3,6 +3,7 @@
 import re
 import tomllib
 from dataclasses import replace
+from itertools import product
 from pathlib import Path
 from urllib.parse import urldefrag, urljoin, urlsplit
 
@@ -21,6 +22,7 @@ from planner.services.plans.saving import create_plan
 from planner.web.help.guide import user_guide
 from planner.web.parts.forms.part_form import PartForm
 from tests.support.builders import example
+from tests.support.generated import select_cases
 from tests.support.kept_hosts import one_kept_host
 from tests.support.projects import a_bare_project, a_running_project, accept, release
 from tests.support.stored import now
@@ -88,6 +90,11 @@ SUBPAGES = {
     "VMware migration": {"plan-proposal-costs"},
     "kept host": {"plan-tasks-rate"},
 }
+# A viewer has a guest's read-only pages and an editor's proposal, so one job is enough.
+CRAWLS = select_cases(
+    product(["guest", "viewer", "editor"], JOB_PATHS),
+    exhaustive_only=[("viewer", job) for job in JOB_PATHS if job != "replacement"],
+)
 
 
 def with_amd_servers(plan):
@@ -190,8 +197,7 @@ def subpages(crawler, root, pages, routes):
 
 @pytest.mark.everyday
 @pytest.mark.sampled(1)
-@pytest.mark.parametrize("job", JOB_PATHS)
-@pytest.mark.parametrize("role", ["guest", "viewer", "editor"])
+@pytest.mark.parametrize(("role", "job"), CRAWLS)
 def test_every_page_is_in_the_frame_and_its_links_open(sign_in, team, bob, mallory, job, role):
     row = create_job(job, team, bob)
     if role == "guest":

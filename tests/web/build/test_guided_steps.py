@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import pytest
+from django.template.loader import render_to_string
 from lxml import html
 
 from planner.engine import plan_json
@@ -10,12 +11,15 @@ from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_plan import build_plan
 from planner.engine.documents.build_progress import all_tasks
 from planner.engine.documents.content.document_info import DocumentInfo
-from planner.engine.documents.guided_steps import is_wave
+from planner.engine.documents.guided_steps import acceptance_guide, is_wave, step_guide
 from planner.engine.documents.html import document_html
+from planner.engine.documents.work import work_stages
 from planner.engine.schema import StepNote
 from planner.models import StepRecord
 from planner.services.plans.today import create_project
+from planner.services.projects.project_schedule import project_schedule
 from tests.second_week import projects
+from tests.support.generated import count_cases
 from tests.support.jobs import complete_steps, job_at, main_text, open_page
 from tests.support.projects import reloaded, save, with_node
 from tests.support.stages import publish_plan, submit
@@ -58,6 +62,23 @@ def command_lines(tree):
     return {line.replace("\u00a0", " ").strip() for line in lines}
 
 
+def guided_commands(row):
+    """Map the number of each step and test to the commands in the guide that its page renders."""
+    plan, dates = row.document, project_schedule(row).dates
+    stages = work_stages(plan, dates=dates)
+    commands = {}
+    for task in all_tasks(plan):
+        if task.step:
+            guide = step_guide(plan, stages, task.number, dates)
+        else:
+            guide = acceptance_guide(plan, task)
+        folded = (block for fold in guide.folds for block in fold.body)
+        blocks = (*guide.briefing, *guide.work, *folded)
+        markup = render_to_string("documents/_blocks.html", {"body": blocks})
+        commands[task.number] = command_lines(html.fromstring(f"<div>{markup}</div>"))
+    return commands
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("job", JOBS)
 def test_steps_and_the_printed_plan_have_the_same_commands(web, team, alice, job):
@@ -66,14 +87,16 @@ def test_steps_and_the_printed_plan_have_the_same_commands(web, team, alice, job
     document = build_plan(plan, row.run_rules(), DocumentInfo(made_on="2027-01-04"))
     printed = command_lines(html.fromstring(document_html(document)))
 
-    shown = set()
-    for task in all_tasks(plan):
-        page = open_page(web, STEPS if task.step else TESTS, row, at=task.number, table="")
-        assert selected(page) == task.number
-        shown |= command_lines(page.tree)
+    commands = guided_commands(row)
 
+    shown = set().union(*commands.values())
     assert shown
     assert shown - printed == set()
+    tasks = list(all_tasks(plan))
+    for task in tasks[:: len(tasks) // count_cases(len(tasks), sample=6)]:
+        page = open_page(web, STEPS if task.step else TESTS, row, at=task.number, table="")
+        assert selected(page) == task.number
+        assert command_lines(page.tree) == commands[task.number]
 
 
 def test_step_shows_its_commands_and_expected_result(web, row):

@@ -42,8 +42,9 @@ def test_first_upgrade_round_does_not_count_for_the_second(web, alice, project):
 
     correct_today(option, alice, lambda plan: replace(plan, windows_server="2019"), side="theirs")
 
-    assert list(open_progress(web, option).started_tasks) == [2]
-    assert open_progress(web, option).response.context["earlier"]
+    page = open_progress(web, option)
+    assert list(page.started_tasks) == [2]
+    assert page.response.context["earlier"]
 
 
 @pytest.mark.parametrize(

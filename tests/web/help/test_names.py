@@ -138,18 +138,19 @@ def renamed(markdown, known, meant=MEANT):
     """
     for name, line in bold(markdown):
         page = meant.get(name, "")
+        if any(place.startswith(page) for place in known.get(name, ())):
+            continue
         there = {
             text: place
             for text, places in known.items()
             for place in places
             if place.startswith(page)
         }
-        if name not in there:
-            near = [f"“{text}” ({there[text]})" for text in get_close_matches(name, there, 4, 0.4)]
-            yield (
-                f"docs/user-guide.md:{line}: {page or 'the product'} has nothing called “{name}”. "
-                f"Write what it is called now. Similar: {', '.join(near) or 'nothing'}"
-            )
+        near = [f"“{text}” ({there[text]})" for text in get_close_matches(name, there, 4, 0.4)]
+        yield (
+            f"docs/user-guide.md:{line}: {page or 'the product'} has nothing called “{name}”. "
+            f"Write what it is called now. Similar: {', '.join(near) or 'nothing'}"
+        )
 
 
 @pytest.mark.slow

@@ -60,9 +60,9 @@ def test_rule_filter_matches_by_text_level_and_windows_server_version(query, exp
     ]
 
 
-@pytest.mark.parametrize("every", [pytest.param(1, marks=pytest.mark.very_slow), 12])
-def test_every_rule_has_page_with_its_id_and_source(client, db, every):
-    pages = {rule_id: client.get(f"/rules/{rule_id}/") for rule_id in sorted(RULES)[::every]}
+@pytest.mark.very_slow
+def test_every_rule_has_page_with_its_id_and_source(client, db):
+    pages = {rule_id: client.get(f"/rules/{rule_id}/") for rule_id in sorted(RULES)}
 
     assert [rule_id for rule_id, page in pages.items() if page.status_code != 200] == []
     assert [each for each, page in pages.items() if RULES[each].id not in page.text] == []

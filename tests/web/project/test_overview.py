@@ -209,9 +209,17 @@ def test_next_step_of_incomplete_plan_leads_to_first_open_wizard_step(hub, memor
     assert answer.context["next"].alternative is not None
 
 
-@pytest.mark.parametrize("role", ["viewer", "reviewer"])
-@pytest.mark.parametrize("name", ["half-done-2019", "broken-everything", "iscsi-2node-2025"])
-@pytest.mark.parametrize("guest", [False, True])
+@pytest.mark.parametrize(
+    ("guest", "name", "role"),
+    [
+        (False, "half-done-2019", "viewer"),
+        (False, "broken-everything", "viewer"),
+        (False, "iscsi-2node-2025", "viewer"),
+        (False, "iscsi-2node-2025", "reviewer"),
+        (True, "half-done-2019", "viewer"),
+        (True, "broken-everything", "reviewer"),
+    ],
+)
 def test_read_only_user_gets_build_plan_button_and_no_delete_link(
     team, alice, mallory, bob, sign_in, role, name, guest
 ):

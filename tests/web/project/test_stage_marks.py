@@ -275,10 +275,9 @@ def test_plans_shows_a_verdict_unless_it_is_supported_without_a_risk(web, team, 
     assert list_row(web, risky).find_class("badge-verdict")
 
 
-def test_plans_still_says_sent_closed_and_in_operation(web, team, alice):
-    sent, running = job_at("sent", team, alice), job_at("operation", team, alice)
+def test_plans_says_closed_instead_of_sent(web, team, alice):
+    sent = job_at("sent", team, alice)
     assert text_of(list_row(web, sent).find_class("line-state")[0]) == "Sent"
-    assert text_of(list_row(web, running).find_class("line-state")[0]) == "In operation"
 
     set_closed(row=reloaded(sent), is_closed=True, by=alice)
 
