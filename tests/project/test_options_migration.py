@@ -1,52 +1,43 @@
-"""Tests for migration 0050, which links the alternative plans of each proposal to each other.
+"""Tests for migrations 0050 and 0052, which group a proposal's plans and move its releases.
 
-A proposal offers the client one or more options, each of which is a plan. Before this migration,
-these plans were independent. Afterward, they form a group called a project.
+A proposal offers the client one or more options, each of which is a plan. Before migration 0050,
+these plans were independent. Afterward, they form a group called a project. Before migration 0052,
+the releases of a proposal had their own table, ``ProposalRelease``.
 """
 
+import uuid
 from contextlib import ExitStack, contextmanager
+from datetime import timedelta
 from functools import partial
-from importlib import import_module
-from types import SimpleNamespace
 
 import pytest
-from django.db import connection
 from django.db.models import QuerySet
 from django.utils import timezone
 
 from planner.engine.offers import offer_json
 from planner.engine.offers.schema import Offer as Document, Option
+from planner.engine.plan_json import fingerprint_of
 from planner.engine.schema import Client
-from planner.models import Guest, Offer, Plan as PlanRow
+from planner.models import Guest, Offer, Plan as PlanRow, Release, Review
 from planner.services.backup.integrity_check import find_integrity_problems
+from planner.services.links.link_visits import link_by_token
+from planner.services.links.proposal_links import proposal_for_link
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer, read_offer
 from planner.services.plans.recycle_bin import move_to_recycle_bin
 from planner.services.plans.saving import create_plan, save_plan
 from planner.services.plans.split import split_plan
+from planner.services.releases import proposal_fingerprint, release_plan
 from planner.services.teams.audit_verification import first_broken_revision
 from planner.services.teams.teams import create_team
-from tests.support import migrating
+from planner.services.tokens import token_digest
 from tests.support.builders import a_nic, a_node, a_plan
-from tests.support.projects import plans_of
+from tests.support.migrating import migrate
+from tests.support.projects import current_status, plans_of
 from tests.support.world import a_person
 
-pytestmark = [pytest.mark.very_slow, pytest.mark.django_db(transaction=True)]
-migration = import_module("planner.migrations.0050_options_of_plans")
-
-
-@pytest.fixture(autouse=True)
-def _without_releases(monkeypatch):
-    """Skip the migration step that needs the former release table, which no longer exists.
-
-    ``test_release_migration`` covers that step.
-    """
-    monkeypatch.setattr(migration, "accept", lambda *_: None)
-
-
-@pytest.fixture(autouse=True)
-def _renamed_storage_model(monkeypatch):
-    monkeypatch.setattr(migration, "HARDWARE", {"Node": ("Nic", "Hba"), "Storage": ()})
+pytestmark = pytest.mark.django_db(transaction=True)
+BEFORE = ("planner", "0049_indexes_for_many_plans")
 
 
 def stored_plan(team, owner, title, **values):
@@ -166,15 +157,93 @@ CASES = (
 )
 
 
-def test_migration_groups_the_plans_of_each_proposal(latest):
-    """The cases share one trip to the last tables that the migration can work with."""
+@contextmanager
+def release_keeps_its_share_link_client_reply_pdf_and_accepted_option(team, alice, bob):
+    """Yield a function that stores a proposal's release in the former tables."""
+    team.unapproved_since = timezone.now()
+    team.save()
+    one, two, three = (
+        create_plan(team=team, plan=a_plan(a_node(f"{name}1"), title=name), by=alice)
+        for name in ("one", "two", "three")
+    )
+    # gets the same number as the proposal release
+    release_plan(row=one, by=alice, status="construction")
+    released_options, current_options = {"A": one, "B": two}, {"A": one, "B": three, "C": two}
+    options = tuple(Option(key=key, plan=str(row.code)) for key, row in current_options.items())
+    text, now, code = offer_json.dumps(Document(options=options)), timezone.now(), uuid.uuid4()
+    offer = Offer.objects.create(project=one.project, document=text, made_at=now, changed_at=now)
+    revision = offer.revisions.create(number=1, made_at=now, summary="", document=text)
+    plans = {
+        key: {"code": str(row.code), "revision": 1, "fingerprint": fingerprint_of(row.digests)}
+        for key, row in released_options.items()
+    }
+
+    def store_release(old):
+        release = old.get_model("planner", "ProposalRelease").objects.create(
+            offer_id=offer.pk,
+            revision_id=revision.pk,
+            code=code,
+            number=1,
+            issued_at=now,
+            issued_by_id=alice.pk,
+            document=text,
+            plans=plans,
+            pdf=b"%PDF of then",
+            sha256="f" * 64,
+            frozen={"made_on": "2026-12-01"},
+        )
+        for answer in ("", "approved"):
+            old.get_model("planner", "ProposalReview").objects.create(
+                revision_id=revision.pk,
+                plans={"A": 1, "B": 1},
+                reviewer_id=bob.pk,
+                asked_at=now,
+                answer=answer,
+                answered_at=now,
+                comment="Fine",
+            )
+        link = old.get_model("planner", "ShareLink").objects.create(
+            plan_id=one.pk,
+            proposal=release,
+            shows="proposal",
+            made_by_id=alice.pk,
+            made_at=now,
+            expires_at=now + timedelta(days=9),
+            token_sha256=token_digest("t"),
+        )
+        link.replies.create(
+            proposal=release, kind="accepted", option="B: Way B", name="Jane", at=now
+        )
+
+    yield store_release
+
+    found = Release.objects.get(code=code)
+    assert (found.plan, found.offer_revision, found.revision) == (one, revision, None)
+    assert (found.number, bytes(found.pdf), found.plans) == (1, b"%PDF of then", plans)
+    assert found.fingerprint == proposal_fingerprint(text, plans)
+    assert proposal_for_link(link_by_token("t")) == found
+    assert [each.option for each in found.replies.all()] == ["B: Way B"]
+    assert {(each.answer, each.plan, each.revision) for each in Review.objects.all()} == {
+        ("", one, None),
+        ("approved", one, None),
+    }
+    assert plans_of(one)["A"].project.accepted == two  # option B at the time of the release
+    assert current_status(PlanRow.objects.get(pk=one.pk)).option == "B"
+
+
+def test_migration_groups_the_plans_of_each_proposal_and_keeps_its_releases(
+    latest, team, alice, bob
+):
+    """The cases share one trip through the migrations, which takes nearly all of the time."""
     with ExitStack() as cases:
+        store_release = cases.enter_context(
+            release_keeps_its_share_link_client_reply_pdf_and_accepted_option(team, alice, bob)
+        )
         for number, case in enumerate(CASES):
             owner = a_person(f"owner {number}")
-            team = create_team(name=f"Team {number}", by=owner)
-            cases.enter_context(case(partial(stored_plan, team, owner), owner))
+            own_team = create_team(name=f"Team {number}", by=owner)
+            cases.enter_context(case(partial(stored_plan, own_team, owner), owner))
         try:
-            old = migrating.migrate(migrating.BEFORE_PROJECTS)
-            migration.fill(old, SimpleNamespace(connection=connection))
+            store_release(migrate(BEFORE))
         finally:
-            migrating.migrate(*latest)
+            migrate(*latest)

@@ -12,20 +12,31 @@ from django.db import connection
 from django.db.migrations.recorder import MigrationRecorder
 
 from planner.management.commands.migrate import SQUASHED
+from planner.models import Team
 from planner.services.backup.backup import BackupError, write_backup
 from planner.services.backup.installation import needs_upgrade
+from planner.services.backup.restore import restore_backup
+from tests.support.commands import copy_sqlite
 from tests.support.migrating import migrate, read_schema
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("latest")]
 
 
 @pytest.fixture
-def no_tables(latest):
-    """Empty the database for the test, and create its tables again afterward."""
+def no_tables(latest, tmp_path):
+    """Empty the database for the test, and bring its tables back afterward."""
+    is_sqlite, saved = connection.vendor == "sqlite", tmp_path / "saved.sqlite3"
+    if is_sqlite:
+        copy_sqlite(connection.settings_dict["NAME"], saved)
     drop_tables()
     yield
-    drop_tables()
-    run_migrate()
+    if is_sqlite:
+        connection.close()
+        copy_sqlite(saved, connection.settings_dict["NAME"])
+        ContentType.objects.clear_cache()
+    else:
+        drop_tables()
+        run_migrate()
 
 
 def drop_tables():
@@ -57,7 +68,8 @@ def read_rows():
 
 
 @pytest.mark.very_slow
-def test_new_database_equals_one_that_ran_every_migration(no_tables):
+def test_new_database_equals_one_that_ran_every_migration(no_tables, tmp_path):
+    """It also equals a restored one, whose tables are created without running a migration."""
     assert run_migrate()[0] == SQUASHED
     schema, rows, records = read_schema(), read_rows(), recorded_migrations()
     drop_tables()
@@ -69,6 +81,13 @@ def test_new_database_equals_one_that_ran_every_migration(no_tables):
     assert read_schema() == schema
     assert read_rows() == rows
     assert recorded_migrations() == records
+
+    Team.objects.create(name="Platform")
+    write_backup(tmp_path / "backup.zip")
+    restore_backup(tmp_path / "backup.zip", replace=True)
+
+    assert "planner_plan" in schema
+    assert read_schema() == schema
 
 
 @pytest.mark.very_slow
@@ -109,8 +128,15 @@ def test_new_database_migrates_back_and_forth(no_tables):
     run_migrate()
     assert (read_schema(), recorded_migrations()) == (schema, records)
 
+
+@pytest.mark.very_slow
+def test_migrating_to_zero_removes_the_tables_of_the_squashed_migration(no_tables):
+    assert run_migrate("planner", "0089") == [SQUASHED, "0089_fill_optional_items"]
+
     run_migrate("planner", "zero")
-    assert [table for table in read_schema() if table.startswith("planner_")] == []
+
+    tables = connection.introspection.table_names(include_views=True)
+    assert [table for table in tables if table.startswith("planner_")] == []
 
 
 def test_backup_refuses_only_records_of_later_versions(team, tmp_path):

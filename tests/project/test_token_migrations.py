@@ -12,6 +12,7 @@ from django.utils import timezone
 from planner.models import ApiToken
 from planner.services.accounts.api_tokens import create_token
 from planner.services.plans.saving import create_plan
+from tests.support import world
 from tests.support.builders import a_plan
 from tests.support.migrating import migrate
 
@@ -43,7 +44,7 @@ def day(number):
     return datetime(2027, 1, number, tzinfo=UTC)
 
 
-def test_tokens_from_version_1_0_0_are_recognized(row, old_apps, alice):
+def assert_tokens_from_version_1_0_0_are_recognized(row, old_apps, alice):
     """Each token is named after the day on which it was created."""
     migration = import_module("planner.migrations.0075_token_changes_all_options")
     tokens = old_apps.get_model("planner", "ApiToken").objects
@@ -68,7 +69,10 @@ def test_tokens_from_version_1_0_0_are_recognized(row, old_apps, alice):
             transaction.set_rollback(True)
 
 
-def test_upgrade_lists_the_marked_tokens_that_can_still_write(old_apps, latest, alice, caplog):
+def test_upgrade_lists_the_marked_tokens_that_can_still_write(row, old_apps, latest, alice, caplog):
+    """Marking and listing share one trip through the migrations, which takes most of the time."""
+    with world.undone():
+        assert_tokens_from_version_1_0_0_are_recognized(row, old_apps, alice)
     tokens = old_apps.get_model("planner", "ApiToken").objects
     for name in ("Nightly", "Reader", "Expired", "Recent"):
         create_token(user=alice, name=name, scope="read" if name == "Reader" else "write", days=1)

@@ -1,11 +1,19 @@
 """Runs management commands on a separate installation."""
 
 import os
+import sqlite3
 import subprocess
 import sys
+from contextlib import closing
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent.parent
+
+
+def copy_sqlite(source, target):
+    """Overwrite the SQLite file ``target`` with what has been committed to ``source``."""
+    with closing(sqlite3.connect(source)) as original, closing(sqlite3.connect(target)) as copy:
+        original.backup(copy)
 
 
 def in_sqlite(folder, *command, check=True, **environment):
