@@ -12,6 +12,7 @@ from planner.cli import command, crashes
 from planner.management.commands.serve import web_server
 from tests.support.builders import EXAMPLES
 from tests.support.commands import ROOT
+from tests.support.generated import select_cases
 
 PLAN = str(EXAMPLES / "article-fc.json")
 COMMANDS = [
@@ -42,6 +43,8 @@ CONTENTS = {
     "lone surrogate": b'{"format": "\\ud800", "\\ud800": 1}',
     "truncated archive": b"PK\x03\x04",
 }
+# These commands read a plan just as ``check`` does, which starts a process for a binary file.
+LIKE_CHECK = ("diff PLAN BAD", "forecast", "capacity", "survive", "pdf", "zip", "netbox")
 
 
 @pytest.mark.parametrize("line", COMMANDS)
@@ -50,8 +53,9 @@ def test_command_refuses_unusable_file_with_exit_code_2(line, tmp_path, monkeypa
     for name, content in CONTENTS.items():
         Path(name).write_bytes(content)
     Path("folder").mkdir()
+    repeated = {"binary", "truncated archive"} if line.startswith(LIKE_CHECK) else set()
 
-    for name in (*CONTENTS, "folder", "missing"):
+    for name in select_cases((*CONTENTS, "folder", "missing"), exhaustive_only=repeated):
         code = cli.main([{"BAD": name, "PLAN": PLAN}.get(word, word) for word in line.split()])
 
         message = capsys.readouterr().err

@@ -12,7 +12,7 @@ from planner.engine import plan_json
 from planner.engine.rules import RULES
 from planner.engine.validation.draft_plan import MISSING
 from tests.cli.running import run
-from tests.support.builders import EXAMPLES, example
+from tests.support.builders import EXAMPLES, a_node, a_plan, example
 
 pytestmark = pytest.mark.everyday
 
@@ -137,14 +137,16 @@ def test_forecast_command_prints_single_object_in_json_mode(capsys):
 
 @pytest.mark.slow
 def test_pdf_command_attaches_plan_json(capsys, tmp_path):
-    out = tmp_path / "plan.pdf"
+    source, out = tmp_path / "plan.json", tmp_path / "plan.pdf"
+    source.write_text(plan_json.dumps(a_plan(a_node("HV01"))))
 
-    code, _, err = run(capsys, "pdf", file("article-3nic-iscsi"), "-o", str(out))
+    code, _, err = run(capsys, "pdf", str(source), "-o", str(out))
 
     assert (code, err) == (0, "")
-    attached = pypdf.PdfReader(out).attachments["plan.json"][0]
-    assert attached.decode() == (EXAMPLES / "article-3nic-iscsi.json").read_text()
-    assert run(capsys, "check", str(out))[0] == 0
+    assert pypdf.PdfReader(out).attachments["plan.json"] == [source.read_bytes()]
+    code, findings, err = run(capsys, "check", str(source))
+    assert run(capsys, "check", str(out)) == (code, findings.replace(str(source), str(out)), err)
+    assert (code, err) == (1, "")
 
 
 def test_pdf_command_writes_nothing_for_missing_plan_file(capsys, tmp_path):
@@ -160,7 +162,7 @@ def test_pdf_command_writes_nothing_for_missing_plan_file(capsys, tmp_path):
 def test_zip_contains_all_documents_with_fixed_timestamps(capsys, tmp_path):
     out = tmp_path / "plan.zip"
 
-    code, _, err = run(capsys, "zip", file("article-3nic-iscsi"), "-o", str(out), "--annex")
+    code, _, err = run(capsys, "zip", file("article-2nic-lab"), "-o", str(out), "--annex")
 
     assert (code, err) == (0, "")
     with zipfile.ZipFile(out) as archive:

@@ -1,7 +1,6 @@
 """Tests that CLI commands use the settings file and database of the installed service."""
 
 import os
-import shutil
 import sqlite3
 import subprocess
 import sys
@@ -9,10 +8,11 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
+from django.db import connection
 
 from planner.cli import service
 from planner.cli.service import SettingsFileError, load_settings, name_settings_file
-from tests.support.commands import ROOT
+from tests.support.commands import ROOT, copy_sqlite
 
 
 @pytest.fixture
@@ -95,19 +95,21 @@ def test_database_open_failure_prints_one_line_error(settings_file):
     ]
 
 
-@pytest.mark.django_db
-def test_import_and_export_use_service_database(settings_file, empty_database):
-    (settings_file.parent / "var").mkdir()
-    shutil.copy(empty_database, settings_file.parent / "var")
-    plan = str(ROOT / "planner/examples/article-fc.json")
-    code = (
-        "from planner.models import User;"
-        "from planner.services.teams.teams import create_team;"
-        "create_team(name='Field team', by=User.objects.create_user('ann@example.org', 'x'))"
-    )
-    clusterwright(settings_file, "shell", "--command", code)
+@pytest.fixture
+def service_database(settings_file, transactional_db, team):
+    """Give the service a copy of the test database with its team, and return the file."""
+    if connection.vendor != "sqlite":
+        pytest.skip("copies the test database, which is not SQLite")
+    file = settings_file.parent / "var/clusterwright.sqlite3"
+    file.parent.mkdir()
+    copy_sqlite(connection.settings_dict["NAME"], file)
+    return file
 
-    stored = clusterwright(settings_file, "import", plan, "--team", "Field team")
+
+def test_import_and_export_use_service_database(settings_file, service_database):
+    plan = str(ROOT / "planner/examples/article-fc.json")
+
+    stored = clusterwright(settings_file, "import", plan, "--team", "Platform")
     read = clusterwright(settings_file, "export", stored.stdout.strip())
 
     assert (stored.returncode, read.returncode) == (0, 0)
@@ -115,14 +117,9 @@ def test_import_and_export_use_service_database(settings_file, empty_database):
     assert read.stdout == Path(plan).read_text("utf-8")
 
 
-@pytest.mark.django_db
 @pytest.mark.parametrize("arguments", [("export", "1"), ("account", "suspend", "ann@example.org")])
-def test_command_on_older_database_asks_for_upgrade(arguments, settings_file, empty_database):
-    (settings_file.parent / "var").mkdir()
-    file = shutil.copy(empty_database, settings_file.parent / "var")
-    code = "from planner.models import Team; Team.objects.create(name='Field team')"
-    clusterwright(settings_file, "shell", "--command", code)
-    with closing(sqlite3.connect(file)) as database, database:
+def test_command_on_older_database_asks_for_upgrade(arguments, settings_file, service_database):
+    with closing(sqlite3.connect(service_database)) as database, database:
         database.execute("ALTER TABLE planner_user DROP COLUMN name")
         database.execute("DELETE FROM django_migrations WHERE app = 'planner' AND name > '0060'")
 

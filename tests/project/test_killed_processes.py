@@ -40,9 +40,12 @@ def printed(name, *options):
 
 @pytest.mark.very_slow
 def test_concurrent_edits_survive_killed_web_workers():
-    table = printed("lost_updates", "--edits", "160", "--seed", "3")
+    # At most 40 edits pass between two kills.
+    edits = str(count_cases(160, sample=128))
 
-    assert table["edits"] == "160"
+    table = printed("lost_updates", "--edits", edits, "--seed", "3")
+
+    assert table["edits"] == edits
     assert int(table["web workers killed"]) > 2
 
 

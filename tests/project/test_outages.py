@@ -33,14 +33,18 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 @pytest.mark.very_slow
 def test_pages_are_readable_with_read_only_database():
-    there = world.build()
-    PlanRow.objects.update(rule_pack="")  # not checked yet
-    usual = {}
+    reads = {}
     for route in ROUTES:
         cell = next((e for e in cells(route) if e.method == "GET" and e.needs and e.allowed), None)
         if cell:
-            asked = cell.actor, "GET", there.address(route, cell.actor, cell.ownership)
-            usual[route] = asked, cell.expected
+            reads[route] = cell
+    readers = {cell.actor for cell in reads.values()}
+    there = world.build([actor for actor in world.ACTORS if actor in readers])
+    PlanRow.objects.update(rule_pack="")  # not checked yet
+    usual = {}
+    for route, cell in reads.items():
+        asked = cell.actor, "GET", there.address(route, cell.actor, cell.ownership)
+        usual[route] = asked, cell.expected
 
     refused = []
     with read_only():
@@ -124,13 +128,16 @@ def test_save_on_full_disk_gets_503_with_cause(web, team):
             for index in count():
                 SectionDocument.objects.create(digest=f"{size}-{index}", data=bytes(size))
     try:
-        answers = [web.post("/teams/", {"name": f"Team {index}" * 9}) for index in range(200)]
+        for index in range(200):
+            answer = web.post("/teams/", {"name": f"Team {index}" * 9})
+            if answer.status_code != 302:
+                break
         readable = web.get("/teams/").status_code
     finally:
         connection.close()
 
-    assert escape("The server's disk is full.") in answers[-1].text
-    assert (answers[-1].status_code, readable) == (503, 200)
+    assert escape("The server's disk is full.") in answer.text
+    assert (answer.status_code, readable) == (503, 200)
 
 
 def test_unsaved_input_can_be_resubmitted_from_error_page(web, alice, team):

@@ -1,6 +1,7 @@
 """Tests for the startup steps of ``bin/serve`` and its supervision of child processes."""
 
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -190,13 +191,14 @@ def test_child_processes_exit_when_supervisor_is_killed(together):
     wait_until(lambda: not any(map(is_there, children())))
 
 
-def test_supervisor_starts_without_loading_rules_or_proposals(tmp_path):
+@pytest.mark.django_db
+def test_supervisor_starts_without_loading_rules_or_proposals(tmp_path, empty_database):
     """The web server starts only after this process, so every import here delays a restart."""
     code = (
         "import sys; from planner.management.commands import serve; serve.prepare(); "
         "print(*sys.modules)"
     )
-    in_sqlite(tmp_path, "migrate")
+    shutil.copy(empty_database, tmp_path)
 
     loaded = set(in_sqlite(tmp_path, "shell", "--no-imports", "--command", code).stdout.split())
 

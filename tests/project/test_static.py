@@ -10,6 +10,7 @@ import tinycss2
 from django.contrib.staticfiles import finders
 
 from assets import bootstrap, font, print_fonts
+from tests.support.generated import select_cases
 
 pytestmark = pytest.mark.slow
 
@@ -38,11 +39,8 @@ def test_committed_web_font_matches_generator_output():
 
 
 @pytest.mark.parametrize(
-    "name",  # the first font exercises every step that the others need
-    [
-        pytest.param(name, marks=[pytest.mark.very_slow] * bool(at))
-        for at, name in enumerate(print_fonts.FONTS)
-    ],
+    "name",  # the other weights of Inter go through the same steps as the first
+    select_cases(print_fonts.FONTS, exhaustive_only={"inter-500.ttf", "inter-600.ttf"}),
 )
 def test_committed_document_fonts_match_generator_output(name):
     assert (print_fonts.MADE / name).read_bytes() == print_fonts.print_font(name)
@@ -106,6 +104,7 @@ def test_css_classes_are_found_in_templates_python_and_javascript(text, found):
 def test_trimming_keeps_only_css_rules_for_used_classes(monkeypatch, tmp_path, rule, kept):
     (tmp_path / "bootstrap.css").write_text(rule)
     monkeypatch.setattr(bootstrap, "WHOLE", tmp_path / "bootstrap.css")
+    monkeypatch.setattr(bootstrap, "find_used_classes", lambda: {"btn"})
 
     assert bootstrap.build_stylesheet() == f"{bootstrap.HEAD}{kept}\n"
 

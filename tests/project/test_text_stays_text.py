@@ -14,6 +14,7 @@ import zipfile
 from dataclasses import replace
 from email.message import EmailMessage
 from email.parser import BytesParser
+from functools import cache
 from xml.etree import ElementTree
 
 import openpyxl
@@ -183,17 +184,24 @@ def test_pdf_prints_text_literally_without_annotations(typesetter, items):
     assert not [page for page in reader.pages if "/Annots" in page]
 
 
-@pytest.mark.django_db
-@settings(quick, max_examples=15)
-@given(visible)
-def test_plan_page_shows_text_without_injecting_markup(team, alice, sign_in, text):
-    web = sign_in(alice)
+@pytest.fixture
+def plan_page(web, team, alice):
+    """Return a function that shows a plan with a text in its fields, and parses the page."""
 
+    @cache
     def page(text):
         plan = a_plan(a_node(name=text), title=text, client=Client(name=text), notes=text)
         return Html(web.get(f"/plans/{create_plan(team=team, plan=plan, by=alice).code}/").text)
 
-    found, short, long = page(text), page("x"), page("x" * 100)  # the drawing wraps a long name
+    return page
+
+
+@pytest.mark.django_db
+@settings(quick, max_examples=15)
+@given(visible)
+def test_plan_page_shows_text_without_injecting_markup(plan_page, text):
+    found, short, long = map(plan_page, (text, "x", "x" * 100))  # the drawing wraps a long name
+
     assert plain(text) in found.text
     assert found.elements <= short.elements | long.elements
     assert found.attributes <= short.attributes | long.attributes

@@ -82,6 +82,7 @@ REPLACED = {
     r"|(analy|organi|recogni|virtuali|optimi|synchroni)s(e|ed|ing|ation))s?\b": "US spelling",
 }
 PATTERNS = [(re.compile(old, re.IGNORECASE), now) for old, now in REPLACED.items()]
+DOCUMENTED = (ast.Module, ast.ClassDef, ast.FunctionDef)
 SPOKEN = {"alt", "aria-description", "aria-label", "placeholder", "title"}
 TAGS = re.compile(r"{%.*?%}|{{.*?}}|{#.*?#}", re.DOTALL)
 
@@ -112,14 +113,11 @@ def texts_of_module(source):
     Docstrings and strings without a space are skipped. Interpolated values are replaced with an
     ellipsis.
     """
-    tree = ast.parse(source)
-    silent = {
-        id(part.body[0].value)
-        for part in ast.walk(tree)
-        if isinstance(part, ast.Module | ast.ClassDef | ast.FunctionDef) and ast.get_docstring(part)
-    }
-    for part in ast.walk(tree):
-        if isinstance(part, ast.JoinedStr):
+    silent = set()
+    for part in ast.walk(ast.parse(source)):  # reaches each part before the parts inside it
+        if isinstance(part, DOCUMENTED) and ast.get_docstring(part, clean=False):
+            silent.add(id(part.body[0].value))
+        elif isinstance(part, ast.JoinedStr):
             silent.update(id(each) for each in part.values)
             texts = [each.value if isinstance(each, ast.Constant) else "…" for each in part.values]
             if " " in (text := "".join(map(str, texts))):
@@ -170,8 +168,10 @@ def places():
 
 def replaced_words(path):
     for line, text in READERS[path.suffix](path.read_text()):
+        if text in KEPT or not text.strip():
+            continue
         for pattern, now in PATTERNS:
-            if text not in KEPT and (found := pattern.search(text)):
+            if found := pattern.search(text):
                 yield f"{path.relative_to(ROOT)}:{line}: “{found[0]}” → {now}: {text.strip()[:90]}"
 
 
