@@ -31,6 +31,7 @@ from tests.documents.conftest import html_of
 from tests.support.api_doors import api_answers
 from tests.support.builders import a_network, a_nic, a_node, a_plan, a_vm
 from tests.support.cluster_reports import report_bytes
+from tests.support.marks import text_of
 from tests.support.policy import ROUTES
 from tests.support.world import address, wanted
 from tests.web.design.details.routes import ROUTES as DETAILS
@@ -155,11 +156,11 @@ def all_that_a_guest_reads(row, *, with_design=True):
         answer = web.get(place)
         assert answer.status_code < 500
         if answer.status_code == 200:
-            yield place, answer.content.decode(errors="replace")
+            yield place, text_of(answer)
     queries = [word[:4] for word in WORDS.values()]
     for place, answer in api_answers(guest, [row], queries=queries):
         assert answer.status_code < 500
-        yield place, answer.content.decode(errors="replace")
+        yield place, text_of(answer)
 
 
 def addresses(row, *, with_design):
