@@ -159,6 +159,20 @@ def test_live_check_leaves_the_search_to_a_later_request(web, row, monkeypatch):
     assert not page.type(switches="2").tree.xpath("//*[@id='awaited-fixes']")
 
 
+def test_later_request_replaces_the_checks_only_if_their_buttons_differ(web, row):
+    page = open_step(web, row, "networking")
+    asked = page.values | {"switches": "1", "offer_fixes": "yes"}
+
+    def ask(shown_keys):
+        data = asked | {"fixable": " ".join(shown_keys)}
+        return web.post(page.form.get("hx-post"), data, headers={"HX-Request": "true"})
+
+    offered_keys = ask([]).context["fixable"]
+
+    assert offered_keys
+    assert ask(offered_keys).status_code == 204
+
+
 def test_first_fix_takes_iscsi_off_a_converged_port_without_a_purchase(web, store):
     lan = "management, VMs, heartbeat, live migration"
     ports = {"NIC1": f"{lan}, iSCSI", "NIC3": lan}
