@@ -16,7 +16,7 @@ from tests.designs.answered import answered
 from tests.documents.conftest import INFO, example
 from tests.sizing.answer_sets import DATA, SETS
 from tests.support.builders import EXAMPLES
-from tests.support.generated import count_cases
+from tests.support.generated import count_cases, select_cases
 
 WIZARD_SEEDS = count_cases(120)
 STORAGE_ANSWERS = {
@@ -89,11 +89,38 @@ NAMES = tuple(
         )
     )
 )
+# The chapters of these plans resemble those of another plan.
+SIMILAR = {
+    *("answers:2012-sas", "answers:2012r2-smb", "answers:2016-iscsi-5nic", "answers:2016-s2d"),
+    *("answers:2019-fc-2nic", "answers:2019-sas", "answers:2022-export"),
+    *("answers:2022-iscsi-2nic", "answers:2022-iscsi-7nic", "answers:2022-known-server"),
+    *("answers:2022-lab-little-said", "answers:2022-two-kinds-of-nics", "answers:2025-fc-16nodes"),
+    *("answers:2025-s2d-16nodes", "design:blades_2012r2", "design:converged_2012r2"),
+    *("design:converged_direct_2025", "design:direct_fibre_2022", "design:direct_iscsi_2022"),
+    *("design:eight_nodes_2012", "design:fibre_channel_2016"),
+    *("design:fibre_channel_beside_iscsi_2022", "design:file_server_2012r2"),
+    *("design:file_server_2016", "design:one_iscsi_subnet_2012r2"),
+    *("design:roce_on_three_nodes_2022", "design:set_with_iscsi", "design:sixteen_nodes_2022"),
+    *("design:switchless_three_2022", "design:three_nodes_2008r2", "design:vendor_team_2008r2"),
+    *("existing_cluster:design:switchless_2022", "existing_cluster:design:two_sites"),
+    *("existing_cluster:example:iscsi-2node-2025", "hyper_v_migration:example:iscsi-2node-2025"),
+    *("vmware_migration:design:switchless_2022", "vmware_migration:example:article-3nic-iscsi"),
+    "vmware_migration:example:iscsi-2node-2025",
+}
 
 
 def for_every_plan(test):
     """Run a test with the ``name`` of each plan in the corpus. All but the first four are slow."""
     return pytest.mark.sampled(len(FIRST))(pytest.mark.parametrize("name", NAMES)(test))
+
+
+def for_distinct_plans(test):
+    """Like ``for_every_plan``, for a test that writes whole chapters.
+
+    Only exhaustive runs include the ``SIMILAR`` plans.
+    """
+    names = select_cases(NAMES, exhaustive_only=SIMILAR)
+    return pytest.mark.sampled(len(FIRST))(pytest.mark.parametrize("name", names)(test))
 
 
 @cache

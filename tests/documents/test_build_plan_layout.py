@@ -7,14 +7,15 @@ import pypdf
 import pytest
 from lxml import html
 
-import clusterwright
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.documents.build_steps.nodes.preparation import rack_and_cables
 from planner.engine.documents.chapters.configuration.storage import lun_table
 from planner.engine.documents.chapters.work.acceptance import acceptance_tests
 from planner.engine.documents.content.blocks import Figure, Table
+from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.content.steps import Caution
 from planner.engine.documents.html import document_html
+from planner.engine.documents.printing import build_plan_document
 from tests.documents.build_workbook.reading import column
 from tests.documents.conftest import INFO
 from tests.documents.corpus import document_named, plan_named, texts_of
@@ -110,18 +111,26 @@ def test_only_new_switches_are_mounted_and_the_fabric_warning_comes_first(owned)
     assert "different fabrics" in warning.text
 
 
+def third_page(setter, plan, part, *, last_section):
+    """Print a part up to the section with that title, and return the text of its third page."""
+    document = build_plan_document(plan, DocumentInfo(made_on=INFO.made_on), part)
+    end = [section.title for section in document.sections].index(last_section) + 1
+    pdf = setter.document(replace(document, sections=document.sections[:end]))
+    return " ".join(pypdf.PdfReader(io.BytesIO(pdf)).pages[2].extract_text().split())
+
+
 @pytest.mark.slow
-def test_second_page_of_a_sheet_names_its_team_and_has_more_than_the_firewall_rules():
-    pdf = clusterwright.pdf(plan_named("example:iscsi-6node-2022"), part="preparation")
-    page = " ".join(pypdf.PdfReader(io.BytesIO(pdf)).pages[2].extract_text().split())
+def test_second_page_of_a_sheet_names_its_team_and_has_more_than_the_firewall_rules(setter):
+    plan = plan_named("example:iscsi-6node-2022")
+
+    page = third_page(setter, plan, "preparation", last_section="For the network team")
 
     assert "For the network team" in page
     assert page.index("During the build") < page.index("Firewall rule")
 
 
 @pytest.mark.slow
-def test_vm_sizes_include_the_disks_and_share_the_page_of_the_cabling():
-    pdf = clusterwright.pdf(quick_start({}), part="build")
-    page = " ".join(pypdf.PdfReader(io.BytesIO(pdf)).pages[2].extract_text().split())
+def test_vm_sizes_include_the_disks_and_share_the_page_of_the_cabling(setter):
+    page = third_page(setter, quick_start({}), "build", last_section="Virtual machines")
 
     assert page.index("Cabling") < page.index("VM sizes") < page.index("500")

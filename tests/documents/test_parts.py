@@ -3,6 +3,7 @@
 import io
 from collections import Counter
 from dataclasses import replace
+from functools import cache
 
 import pypdf
 import pypdfium2
@@ -46,6 +47,11 @@ DEFAULT = quick_start({})
 RISKY = quick_start(
     {"nodes": 2, "storage": "iSCSI", "switches": 1, "owned": "servers, storage, switches"}
 )
+
+
+@cache
+def default_blocks():
+    return blocks_of(DEFAULT)
 
 
 def tables_in(blocks):
@@ -126,9 +132,7 @@ def test_lab_has_one_line_on_certification_and_nothing_to_buy_or_sign():
     "topic", ["independent", "can serve every", "single point", "SCSI-3", "domain controller and"]
 )
 def test_point_to_confirm_is_on_one_list(topic):
-    items = [
-        item for each in blocks_of(DEFAULT) if isinstance(each, Bullets) for item in each.items
-    ]
+    items = [item for each in default_blocks() if isinstance(each, Bullets) for item in each.items]
 
     assert sum(topic in item for item in items) == 1
 
@@ -165,7 +169,7 @@ def test_cabling_shows_the_suggested_ports_and_does_not_call_a_nic_a_nic():
 
 
 def test_build_plan_has_no_filler():
-    text = " ".join(texts_of(blocks_of(DEFAULT)))
+    text = " ".join(texts_of(default_blocks()))
 
     assert not [e for e in ("This chapter", "Maximum MTU", "Enabled by default") if e in text]
 
@@ -220,11 +224,9 @@ def measure(pdf):
 
 
 @pytest.mark.very_slow
-def test_default_plan_is_legible_and_a_lab_is_shorter(setter):
-    (pages, points), (lab_pages, _) = (
-        measure(setter.document(build_plan_document(each, replace(INFO, revision=None))))
-        for each in (DEFAULT, quick_start(LAB))
-    )
+def test_build_plan_is_legible_and_a_lab_is_shorter(drawn):
+    pages, points = measure(drawn("article-3nic-iscsi"))
+    lab_pages, _ = measure(drawn("article-2nic-lab"))
 
     assert points >= 9.5
     assert lab_pages <= pages - 5

@@ -12,7 +12,7 @@ from planner.engine.documents.chapters.design.resilience import is_redundant
 from planner.engine.documents.chapters.reasoning.assumptions import assumed_values
 from tests.documents.corpus import (
     document_named,
-    for_every_plan,
+    for_distinct_plans,
     plan_named,
     random_answers,
     texts_of,
@@ -161,12 +161,12 @@ def misplaced_assumptions(plan):
     ]
 
 
-@for_every_plan
+@for_distinct_plans
 def test_build_plan_names_nothing_that_the_plan_or_its_windows_version_lacks(name):
     assert misplaced_terms(plan_named(name), document_named(name)) == []
 
 
-@for_every_plan
+@for_distinct_plans
 def test_assumed_values_name_nothing_that_the_plan_lacks(name):
     assert misplaced_assumptions(plan_named(name)) == []
 

@@ -2,6 +2,7 @@
 
 import re
 from dataclasses import replace
+from functools import cache
 
 from planner.engine.analysis.network_atc import with_network_atc
 from planner.engine.core.plan import VERSIONS, at_least
@@ -47,12 +48,17 @@ def with_bitlocker(plan):
     return replace(plan, storage=replace(plan.storage, volumes=volumes))
 
 
+@cache
 def all_plans(version):
-    """Yield every example and sample design, converted to the given Windows Server version.
+    """Return every example and sample design, converted to the given Windows Server version.
 
-    Also yield variants with features that those plans lack, such as a workgroup, LBFO teams or
-    Server Core.
+    Variants add the features that those plans lack, such as a workgroup, LBFO teams or Server Core.
+    Tests share the plans, because each plan caches its steps.
     """
+    return tuple(_converted_plans(version))
+
+
+def _converted_plans(version):
     for plan in (*map(read, NAMES), *(build() for build in DESIGNS.values())):
         if kept_hosts(plan) and not at_least(version, "2016"):
             continue  # Such a plan is refused, and has no steps.

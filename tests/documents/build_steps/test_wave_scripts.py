@@ -4,6 +4,7 @@ import io
 import re
 import zipfile
 from dataclasses import replace
+from functools import cache
 
 import pytest
 
@@ -60,13 +61,18 @@ def test_shared_disks_have_scripts_but_no_steps_unless_the_plan_shows_one(route)
     assert len(steps["live-migrate-source-vms"].commands) <= 2
 
 
+@cache
+def plan_and_wave_files(name):
+    plan = replacement(name) if name in REPLACEMENTS else HYPER_V_ROUTES[name]()
+    return plan, wave_files(plan)
+
+
 @pytest.mark.parametrize("name", [*REPLACEMENTS, "kept host", "new servers"])
 def test_each_printed_call_gives_its_script_exactly_its_mandatory_values(name):
-    plan = replacement(name) if name in REPLACEMENTS else HYPER_V_ROUTES[name]()
+    plan, files = plan_and_wave_files(name)
     steps = all_steps(plan)
     if plan.is_change:
         steps += [step for task in change_plan(plan).waves for step in way_back_steps(plan, task)]
-    files = wave_files(plan)
 
     for step in steps:
         for part in step.body:  # Two different programs must never share a name.
@@ -87,11 +93,11 @@ def test_shared_disks_are_copied_to_a_node_that_is_not_the_kept_host():
 
 @pytest.mark.parametrize("name", REPLACEMENTS)
 def test_kit_has_every_script_that_a_step_names(name):
-    plan = replacement(name)
+    plan, files = plan_and_wave_files(name)
     text = " ".join(step.how for step in all_steps(plan))
 
     for script in ("Detach-shared-disks", "Attach-shared-disks"):
-        assert script not in text or f"{script}.ps1" in wave_files(plan)
+        assert script not in text or f"{script}.ps1" in files
 
 
 @pytest.mark.parametrize(("traits", "is_optional"), [((), False), (("vsan",), True)])

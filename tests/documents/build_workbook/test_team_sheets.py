@@ -3,7 +3,6 @@
 import pypdfium2
 import pytest
 
-import clusterwright
 from planner.engine.core.editing.assumptions import confirm
 from planner.engine.core.paths import path
 from planner.engine.designer.quick_start import quick_start
@@ -11,6 +10,7 @@ from planner.engine.documents.change_chapters.team_sheets import team_sheets as 
 from planner.engine.documents.chapters.work.prerequisites import team_sheets
 from planner.engine.documents.content.document_info import DocumentInfo
 from planner.engine.documents.open_questions.placeholders import ADDRESSES
+from planner.engine.documents.printing import build_plan_document
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.offers.materials import OWNED
 from tests.documents.build_workbook.reading import column
@@ -65,11 +65,12 @@ def test_sheets_of_a_change_have_the_values_of_the_order_list():
 
 
 @pytest.mark.slow
-def test_each_sheet_of_the_default_plan_fits_on_us_letter():
+def test_each_sheet_of_the_default_plan_fits_on_us_letter(setter):
     """A sheet that still warns of placeholders may be longer, since it is to be printed again."""
     plan = quick_start({"domain": "ad.fabrikam.com"})
     plan = confirm(plan, {path(*names) for names in ADDRESSES.open_places(plan)})
-    pdf = clusterwright.pdf(plan, paper="letter", part="preparation")
+    info = DocumentInfo(made_on=INFO.made_on, paper="letter")
+    pdf = setter.document(build_plan_document(plan, info, "preparation"))
 
     with pypdfium2.PdfDocument(pdf) as document:
         assert len(document) == 1 + 4  # with the cover

@@ -7,7 +7,7 @@ import pytest
 from planner.engine.documents.build_steps.command_line import LINE_LENGTH, command, wrap_command
 from planner.engine.documents.content.steps import Commands, StepBlock
 from planner.engine.documents.pdf.long_words import PAGE_PT
-from tests.documents.corpus import document_named, for_every_plan
+from tests.documents.corpus import document_named, for_distinct_plans
 
 pytestmark = pytest.mark.everyday
 
@@ -15,7 +15,7 @@ pytestmark = pytest.mark.everyday
 INDENT_PT, LABEL_PT, CHARACTER_PT = 39.7, 90.8, 5.1
 
 
-@for_every_plan
+@for_distinct_plans
 def test_every_command_fits_its_code_box(name):
     blocks = [block for section in document_named(name).sections for block in section.body]
 

@@ -57,19 +57,20 @@ def hostile_plan(text):
     )
 
 
-@pytest.mark.parametrize("text", HOSTILE)
-def test_malicious_text_is_escaped_throughout_build_plan_html(text):
-    plan = hostile_plan(text)
-    harmless = hostile_plan("harmless")
+@pytest.fixture(scope="module")
+def harmless_html():
+    return html_of(hostile_plan("harmless"))
 
-    html = html_of(plan)
+
+@pytest.mark.parametrize("text", HOSTILE)
+def test_malicious_text_is_escaped_throughout_build_plan_html(text, harmless_html):
+    html = html_of(hostile_plan(text))
 
     def tag_names(page):
         return set(re.findall(r"</?([a-zA-Z]+)", page))
 
-    wanted = html_of(harmless)
-    assert tag_names(html) == tag_names(wanted)
-    assert html.count(" style=") == wanted.count(" style=")
+    assert tag_names(html) == tag_names(harmless_html)
+    assert html.count(" style=") == harmless_html.count(" style=")
     assert 'href="javascript:' not in html
 
 

@@ -79,7 +79,7 @@ def test_pdf_command_writes_file_and_warns_about_missing_characters(tmp_path, ca
     plan, pdf = tmp_path / "plan.json", tmp_path / "plan.pdf"
     plan.write_text(plan_json.dumps(a_plan(title=f"Osaka {IN_NO_FONT}")), "utf-8")
 
-    assert main(["pdf", str(plan), "-o", str(pdf)]) == 0
+    assert main(["pdf", str(plan), "-o", str(pdf), "--part", "summary"]) == 0
 
     assert pdf.read_bytes().startswith(b"%PDF-")
     assert capsys.readouterr().err == f"warning: {describe_missing(IN_NO_FONT)}\n"

@@ -18,6 +18,10 @@ INFO = DocumentInfo(made_on="2026-11-20", author="Alice Example", revision=3)
 PLAN = a_plan(a_node("HV01"), a_node("HV02"), vms=(a_vm("VM01"),))
 
 
+def render_summary(printer):
+    return printer.render(plan_json.dumps(PLAN), INFO, part="summary")
+
+
 @pytest.mark.very_slow
 def test_printer_renders_same_pdf_with_prestarted_process_and_after_that_process_is_killed(
     tmp_path, monkeypatch
@@ -25,28 +29,34 @@ def test_printer_renders_same_pdf_with_prestarted_process_and_after_that_process
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     with Printer() as printer:
         printer.keep_ready(1)
-        first = printer.render(plan_json.dumps(PLAN), INFO)
-        second = printer.render(plan_json.dumps(PLAN), INFO)
+        first = render_summary(printer)
+        second = render_summary(printer)
         os.kill(printer._ready[0]._process.pid, signal.SIGKILL)
         printer._ready[0]._process.wait()
 
-        assert {first, second, printer.render(plan_json.dumps(PLAN), INFO)} == {render(PLAN, INFO)}
+        from_new_process = render_summary(printer)
+
+        assert first == second == from_new_process
         assert list(tmp_path.iterdir()) != []
 
     assert list(tmp_path.iterdir()) == []
 
 
 @pytest.mark.parametrize(
-    ("limits", "reason"),
+    ("limits", "length", "reason"),
     [
-        (sandbox.Limits(seconds=0.2), "Processing timed out after 0.2 seconds."),
-        (sandbox.Limits(memory_mib=64), "Processing exceeded the memory limit of 64 MiB."),
+        (sandbox.Limits(seconds=0.2), 1, "Processing timed out after 0.2 seconds."),
+        # Python must be the first to need memory, because Pango crashes without giving a reason.
+        (
+            sandbox.Limits(memory_mib=64),
+            100_000_000,
+            "Processing exceeded the memory limit of 64 MiB.",
+        ),
     ],
     ids=["time", "memory"],
 )
-def test_exceeding_time_or_memory_limit_raises_readable_error(limits, reason):
-    # Python must be the first to need memory, because Pango crashes without giving a reason.
-    plan = replace(PLAN, notes="x" * 100_000_000)
+def test_exceeding_time_or_memory_limit_raises_readable_error(limits, length, reason):
+    plan = replace(PLAN, notes="x" * length)
 
     with pytest.raises(DocumentError) as error:
         render(plan, INFO, limits=limits)

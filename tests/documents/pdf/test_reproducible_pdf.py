@@ -64,6 +64,16 @@ def test_pdf_is_independent_of_hash_seed_time_zone_and_locale(plan, alone):
     assert made.stdout.strip() == alone
 
 
+def source(plan, info):
+    document = build_plan_document(plan, info)
+    return document_html(document, printed=True), team_style(document.accent, "a4")
+
+
+@pytest.fixture(scope="module")
+def usual_source(plan):
+    return source(plan, INFO)
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "other",
@@ -78,17 +88,18 @@ def test_pdf_is_independent_of_hash_seed_time_zone_and_locale(plan, alone):
     ],
     ids=lambda other: next(iter(other)),
 )
-def test_document_metadata_changes_what_is_typeset(plan, other):
-    def source(info):
-        document = build_plan_document(plan, info)
-        return document_html(document, printed=True), team_style(document.accent, "a4")
-
-    assert source(replace(INFO, **other)) != source(INFO)
+def test_document_metadata_changes_what_is_typeset(plan, usual_source, other):
+    assert source(plan, replace(INFO, **other)) != usual_source
 
 
 @pytest.mark.very_slow
-def test_accent_color_reaches_the_pdf(plan, alone):
-    assert digest(render(plan, replace(INFO, accent="#1f4e79"))) != alone
+def test_accent_color_reaches_the_pdf(setter, plan):
+    usual, again, colored = (
+        setter.document(build_plan_document(plan, info, "summary"))
+        for info in (INFO, INFO, replace(INFO, accent="#1f4e79"))
+    )
+
+    assert usual == again != colored
 
 
 def test_document_info_with_branding_survives_json_round_trip():

@@ -2,6 +2,8 @@
 
 import re
 from dataclasses import replace
+from functools import cache
+from itertools import product
 
 import pypdfium2
 import pytest
@@ -16,6 +18,7 @@ from planner.engine.recommendation import recommend
 from planner.engine.rules import check
 from tests.documents.proposal.texts import pages
 from tests.support.builders import EXAMPLES, example
+from tests.support.generated import EXHAUSTIVE
 from tests.support.offers import offer_for
 from tests.support.running import running_cluster
 
@@ -28,6 +31,17 @@ BUILDABLE = [
     file.stem
     for file in sorted(EXAMPLES.glob("*.json"))
     if check(example(file.stem), today=INFO.made_on).verdict != "not_buildable"
+]
+OPTION_KEYS = {"one option": "A", "three": "ABC"}
+PROPOSALS = list(product(BUILDABLE, OPTION_KEYS))
+DISTINCT_PROPOSALS = [
+    ("fc-8node-2025", "one option"),
+    ("half-done-2019", "one option"),
+    ("running-2node-2022", "one option"),
+    ("s2d-4node-2022", "one option"),
+    ("two-rooms-2025", "one option"),
+    ("article-2nic-lab", "three"),
+    ("kept-host-2025", "three"),
 ]
 
 
@@ -51,12 +65,10 @@ def assert_no_orphan_page(setter, found):
     assert "Name and signature" in last
 
 
-@pytest.mark.parametrize(
-    "keys", [pytest.param("A", marks=pytest.mark.very_slow), "ABC"], ids=["one option", "three"]
-)
-@pytest.mark.parametrize("name", BUILDABLE)
-def test_proposal_has_no_orphan_page_and_ends_with_whole_order_form(setter, name, keys):
-    assert_no_orphan_page(setter, prepared(keys, name))
+@pytest.mark.very_slow
+@pytest.mark.parametrize(("name", "options"), PROPOSALS if EXHAUSTIVE else DISTINCT_PROPOSALS)
+def test_proposal_has_no_orphan_page_and_ends_with_whole_order_form(setter, name, options):
+    assert_no_orphan_page(setter, prepared(OPTION_KEYS[options], name))
 
 
 def test_price_table_that_fills_its_page_leaves_no_orphan_page(setter):
@@ -88,12 +100,17 @@ def test_comparison_that_is_longer_than_a_page_starts_below_its_heading(setter):
     )
 
 
-def pages_with_added_lines(setter, added_lines, *, before):
-    """Print a proposal whose pages are nearly full, with more lines before the named section."""
+@cache
+def nearly_full_proposal():
     improved = recommend(running_cluster()).plan
     plans = {"A": improved, "B": replace_servers(improved)}
     info = replace(INFO, paper="letter")
-    proposal = document(prepare(offer_for(plans, recommended="B"), plans, info), info)
+    return document(prepare(offer_for(plans, recommended="B"), plans, info), info)
+
+
+def pages_with_added_lines(setter, added_lines, *, before):
+    """Print a proposal whose pages are nearly full, with more lines before the named section."""
+    proposal = nearly_full_proposal()
     sections = list(proposal.sections)
     index = [section.title for section in sections].index(before) - 1
     lines = [Text(f"Added line {number + 1}.") for number in range(added_lines)]

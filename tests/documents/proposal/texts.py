@@ -2,6 +2,7 @@
 
 import re
 from dataclasses import replace
+from functools import cache
 
 import pypdfium2
 
@@ -29,6 +30,7 @@ def text_of(*blocks):
     return re.sub(r"\s+", " ", " ".join((*texts_of(blocks), *alts)))
 
 
+@cache
 def sixty_vms(**answers):
     return quick_start(
         {"nodes": 3, "storage": "iSCSI, 30 TB", "vms": "60 x 2/8/80", "growth": 10, **answers}

@@ -15,7 +15,7 @@ from planner.engine.documents.chapters.configuration.wiring import wiring
 from planner.engine.documents.content.blocks import Figure, Heading, Table, TableCell
 from planner.engine.documents.content.lean import fit_columns, lean
 from tests.documents.chapters.configuration.reading import printed_text
-from tests.documents.corpus import for_every_plan, plan_named, random_answers, texts_of
+from tests.documents.corpus import for_distinct_plans, plan_named, random_answers, texts_of
 from tests.support.switches import without_links
 
 CONVERGED = plan_named("example:iscsi-2node-2025")
@@ -27,7 +27,7 @@ def a_table(headers, *rows):
     return Table("", headings, tuple(tuple(map(TableCell, row)) for row in rows))
 
 
-@for_every_plan
+@for_distinct_plans
 def test_chapters_have_no_single_column_or_cut_off_label(name):
     plan = plan_named(name)
 

@@ -10,7 +10,7 @@ from planner.engine.core.plan import at_least
 from planner.engine.documents.build_steps.data_file import plan_data
 from planner.engine.documents.build_steps.psd1 import Shown
 from tests.documents.chapters.configuration.reading import printed_text
-from tests.documents.corpus import for_every_plan, plan_named
+from tests.documents.corpus import for_distinct_plans, plan_named
 
 pytestmark = pytest.mark.slow
 
@@ -189,7 +189,7 @@ def unprinted(plan):
     ]
 
 
-@for_every_plan
+@for_distinct_plans
 def test_every_value_in_the_scripts_data_file_is_printed(name):
     plan = plan_named(name)
 

@@ -12,7 +12,6 @@ from planner.engine.documents.build_plan import build_plan
 from planner.engine.documents.chapters.design.cover import subtitle
 from planner.engine.documents.content.blocks import Figure
 from planner.engine.documents.html import document_html
-from planner.engine.documents.pdf.typesetter import Typesetter
 from planner.engine.documents.word.writer import write_word
 from planner.engine.rules import check
 from planner.engine.schema import Client
@@ -71,12 +70,12 @@ def test_word_file_draws_the_cover_before_the_figures_of_the_chapters():
     assert word.element.xpath("//wp:docPr/@descr") == [each.description for each in figures]
 
 
-def test_crowded_cover_of_a_published_two_site_plan_is_one_page():
+def test_crowded_cover_of_a_published_two_site_plan_is_one_page(setter):
     client = Client(name="Northwind " * 12, reference="2026-42", contact="Jane Doe " * 12)
     plan = replace(example("two-sites-2019"), title="Datacenter " * 18, client=client)
     made = build_plan(plan, check(plan), ISSUED)
 
-    pdf = Typesetter().document(replace(made, sections=made.sections[:1]))
+    pdf = setter.document(replace(made, sections=made.sections[:1]))
 
     cover, summary, *_ = (each.extract_text() for each in pypdf.PdfReader(io.BytesIO(pdf)).pages)
     assert "EAST-HV1" in cover

@@ -1,6 +1,7 @@
 """Tests that the design chapters and the workbook state only what is true of the plan."""
 
 from dataclasses import replace
+from functools import cache
 
 import pytest
 
@@ -30,7 +31,7 @@ from planner.engine.documents.prerequisites.storage import storage
 from planner.engine.offers.bill_of_materials import bill_of_materials
 from planner.engine.rules import check
 from tests.documents.chapters.reading import summary_of
-from tests.documents.corpus import for_every_plan, plan_named, sheets_of, texts_of
+from tests.documents.corpus import for_distinct_plans, plan_named, sheets_of, texts_of
 
 TWO_SITES = "design:two_sites"
 ANSWERS = {"nodes": 3, "storage": "FC", "nics": "4 x 10", "vms": "6 x 2/8/100"}
@@ -41,6 +42,7 @@ def text_of(part):
     return " ".join(texts_of(part))
 
 
+@cache
 def wizard_plan(**answers):
     return quick_start(ANSWERS | answers)
 
@@ -57,7 +59,7 @@ def test_vm_networks_and_guest_vlans_are_stretched_between_the_sites():
     assert "VM network 77" in sentence
 
 
-@for_every_plan
+@for_distinct_plans
 def test_cables_sheet_is_called_complete_only_if_it_has_every_cable(name):
     plan = plan_named(name)
     ordered = [line.quantity for line in bill_of_materials(plan) if line.group == "Cables"]

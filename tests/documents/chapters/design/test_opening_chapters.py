@@ -24,7 +24,7 @@ from planner.engine.rules import check
 from planner.engine.schema import Certification, Quorum, Witness
 from tests.documents.chapters.reading import TWO_NODES, summary_of, text_of
 from tests.documents.conftest import html_of
-from tests.documents.corpus import for_every_plan, plan_named
+from tests.documents.corpus import for_distinct_plans, plan_named
 
 
 def figure(cell):
@@ -47,7 +47,7 @@ def assert_calculation_adds_up(table, column, required, available):
     assert not parts or sum(parts) == needed
 
 
-@for_every_plan
+@for_distinct_plans
 def test_sizing_adds_up_and_equals_the_analysis(name):
     plan = plan_named(name)
     tables = {each.caption: each for each in sizing(plan) if isinstance(each, Table)}
@@ -73,7 +73,7 @@ def test_sizing_adds_up_and_equals_the_analysis(name):
         assert sum(terms) == rest
 
 
-@for_every_plan
+@for_distinct_plans
 def test_headlines_agree_with_the_analysis(name):
     plan = plan_named(name)
     text = f"{summary_of(plan)} {text_of(decisions(plan, '2026-12-26'))}"

@@ -30,6 +30,7 @@ from planner.engine.rules import check
 from tests.documents.change_steps.changes import CHANGES, change, sound
 from tests.documents.chapters.work.reading import blocks_of, kit_scripts, steps_of, text_of
 from tests.documents.conftest import INFO, ISSUED
+from tests.documents.corpus import texts_of
 from tests.documents.proposal.reading import no_pictures
 from tests.support.kept_hosts import fully_validated
 
@@ -44,11 +45,14 @@ def sheet_rows(plan):
 @pytest.mark.parametrize("name", CHANGES)
 def test_change_plan_prints_every_step_and_assumption_and_has_no_build_scripts(name):
     plan = change(name)
-    text = text_of(plan)
-    blocks = [block for block in blocks_of(plan, StepBlock) if block.number[:1].isdigit()]
+    document = build_plan_document(plan, INFO)
+    text = " ".join(texts_of(document))
+    body = [block for section in document.sections for block in section.body]
+    blocks = [each for each in body if isinstance(each, StepBlock) and each.number[:1].isdigit()]
+    tables = [each for each in body if isinstance(each, Table)]
     numbers = {block.number for block in blocks}
     box_count = sum(len(block.boxes) for block in blocks)
-    checks = [[cell.text for cell in row] for table in blocks_of(plan, Table) for row in table.rows]
+    checks = [[cell.text for cell in row] for table in tables for row in table.rows]
 
     assert len(numbers) == len(blocks) > 0
     assert numbers <= {step.number for step in steps_of(plan)}
