@@ -57,8 +57,8 @@ function Assert-Call($StandIn, [hashtable] $Values, [bool] $IsPiped) {
         if ($fault = Find-CallFault $name $Values.Keys $lacking $IsPiped) { throw $fault }
         $AcceptedCalls.Add($call) | Out-Null
     }
-    foreach ($parameter in $StandIn.Parameters) {
-        if (-not $parameter.TakesOne -or $Values[$parameter.Name] -isnot [array]) { continue }
+    foreach ($parameter in $StandIn.TakingOne) {
+        if ($Values[$parameter.Name] -isnot [array]) { continue }
         if ($Values[$parameter.Name].Count -ne 1) { throw "The stand-in for $name simulates only one value for -$($parameter.Name)." }
         $Values[$parameter.Name] = $Values[$parameter.Name][0]
     }

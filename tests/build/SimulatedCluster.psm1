@@ -44,16 +44,27 @@ function New-World([string] $Version, [hashtable] $Commands, [string] $Language,
 
 function Publish-StandIn([hashtable] $Commands) {
     $World.Commands = $Commands
-    & $Outside { param($names) Microsoft.PowerShell.Management\Remove-Item -Path $names -ErrorAction Ignore } @($StandIns.Keys | ForEach-Object { "function:$_" })
+    $gone = foreach ($name in $Published) { if (-not $Commands.Contains($name)) { "function:$name" } }
+    if ($gone) { & $Outside { param($names) Microsoft.PowerShell.Management\Remove-Item -Path $names -ErrorAction Ignore } $gone }
+    $key = "$($Commands.Keys) $($Commands.Values -join ';')"
+    $Definitions[$key] ??= New-Definition $Commands
+    . $Definitions[$key]
+    $script:Published = foreach ($name in $StandIns.Keys) { if ($Commands.Contains($name)) { $name } }
+}
+$Published = @()
+# Kept as blocks, the functions for each set of commands are compiled once.
+$Definitions = @{}
+
+function New-Definition([hashtable] $Commands) {
     $text = foreach ($command in $StandIns.Values) {
         if (-not $Commands.Contains($command.Name)) { continue }
         $known = @($Commands[$command.Name].Split(' ')) + 'InputObject'
-        $parameters = $command.Parameters | Where-Object { $known -contains $_.Name } | ForEach-Object { $_.Text }
+        $parameters = foreach ($parameter in $command.Parameters) { if ($known -contains $parameter.Name) { $parameter.Text } }
         "function global:$($command.Name) { [CmdletBinding(SupportsShouldProcess)] param($($parameters -join ', ')) process { Invoke-StandIn '$($command.Name)' `$PSBoundParameters `$PSCmdlet `$ErrorActionPreference } }"
     }
     $text += foreach ($program in $Programs) { "function global:$program { Invoke-Program '$program' `$args }" }
     # Made so, they belong to this module: the preferences of a script do not reach them.
-    . $ExecutionContext.SessionState.InvokeCommand.NewScriptBlock($text -join "`n")
+    $ExecutionContext.SessionState.InvokeCommand.NewScriptBlock($text -join "`n")
 }
 
 function Get-LocalName([string] $English) {
@@ -172,7 +183,7 @@ function Get-Subnet([string] $Address, [int] $Length) {
 function Select-Named($From, [string[]] $Name, [string] $Kind) {
     # As Windows finds objects: a pattern may match none, a name may not.
     foreach ($each in $Name) {
-        $found = @($From | Where-Object { $_ -and $_.Name -like $each })
+        $found = @(foreach ($item in $From) { if ($item -and $item.Name -like $each) { $item } })
         if (-not $found -and $each -notmatch '[*?]') { throw "There is no $Kind $each." }
         $found
     }
@@ -191,7 +202,8 @@ function Invoke-StandIn([string] $Name, $Given, $Call, [string] $ErrorAction) {
         if (-not $command.IsReading) {
             # Windows may or may not get to it, so no script can count on that.
             if ($Here.Restarting) { throw "$Name comes after the restart of $($Here.Name) has begun." }
-            Add-Change "$Name $(($values.GetEnumerator() | Sort-Object Key | ForEach-Object { "$($_.Key)=$($_.Value)" }) -join ' ')"
+            $arguments = foreach ($key in [Collections.SortedList]::new($values).Keys) { "$key=$($values[$key])" }
+            Add-Change "$Name $arguments"
         }
         # With FailingCalls = @{ 'Move-VM' = 2 }, the second call of Move-VM fails.
         if ($World.FailingCalls.Contains($Name) -and --$World.FailingCalls[$Name] -eq 0) { throw "Interrupted: $Name" }
@@ -494,7 +506,7 @@ foreach ($file in 'NodeCommands.ps1', 'FileCommands.ps1', 'NetworkCommands.ps1',
         $parameters = @($command.Parameters | Where-Object { $_ } | ForEach-Object { Read-Parameter $command.Name $_ })
         $noun = $command.Name.Split('-')[1]
         $StandIns[$command.Name] = @{
-            Name = $command.Name; Parameters = $parameters; Run = (Microsoft.PowerShell.Management\Get-Item -Path "function:$($command.Name)").ScriptBlock
+            Name = $command.Name; Parameters = $parameters; TakingOne = $parameters.Where({ $_.TakesOne }); Run = (Microsoft.PowerShell.Management\Get-Item -Path "function:$($command.Name)").ScriptBlock
             Needs = $Feature.Keys | Where-Object { $noun -match $_ } | Select-Object -First 1 | ForEach-Object { $Feature[$_] }; IsGenerated = $noun -match $Generated; IsReading = $command.Name -match $Reading
         }
     }

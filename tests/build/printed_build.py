@@ -60,7 +60,7 @@ class Engineer:
         self.cluster, self.plan, self.renamed = cluster, cluster.plan, Counter()
         self.nodes = [node.name for node in self.plan.nodes]
         plan = printed_plan or self.plan
-        page = html.fromstring(document_html(build_plan(plan, check(plan), INFO)))
+        page = html.fromstring(document_html(build_plan(plan, check(plan), INFO, "build")))
         # A step's remedies have its number too, and follow it.
         steps = page.find_class("step")
         self.printed = by_key(("".join(texts(step, "number")), step) for step in steps)

@@ -123,7 +123,10 @@ def test_build_scripts_of_every_answer_file_produce_planned_cluster(delivered, n
 
 
 @pytest.mark.very_slow
-@pytest.mark.parametrize(("storage", "nodes"), [("iSCSI", 2), ("FC", 2), ("S2D", 4)])
+@pytest.mark.parametrize(
+    ("storage", "nodes"),
+    select_cases([("iSCSI", 2), ("FC", 2), ("S2D", 4)], exhaustive_only=[("FC", 2)]),
+)
 def test_build_scripts_produce_planned_cluster_in_two_rooms(delivered, storage, nodes):
     answers = {"rooms": 2, "storage": storage, "nodes": 4 if EXHAUSTIVE else nodes}
     plan = quick_start(answers | {"vms": "1 x 2/4/60", "domain": ANSWERS["domain"]})
@@ -162,10 +165,11 @@ def test_individual_scripts_change_nothing_with_whatif(delivered, kit):
 
 
 @pytest.mark.very_slow
-def test_build_completes_when_every_third_change_fails(delivered):
+def test_build_completes_when_changes_fail_at_regular_intervals(delivered):
+    """Each failure restarts Build-node.ps1. The next test interrupts every single change."""
     plan = small(KITS["iscsi"](), vms=1)
     cluster = delivered(plan)
-    cluster.ask("set", name="Interrupt", value=3)
+    cluster.ask("set", name="Interrupt", value=3 if EXHAUSTIVE else 11)
 
     errors = cluster.finish()
 
