@@ -8,7 +8,9 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
+from planner.engine import sandbox
 from planner.engine.importers.plan_pdf import MAX_BYTES
+from planner.engine.importers.released_pdf import digest_pages
 from planner.services.documents import verification
 from planner.services.plans.revisions import revision_text
 from planner.services.plans.saving import create_plan, delete_plans, save_plan
@@ -36,6 +38,12 @@ def told(client):
         return markup(client.post(reverse("verify-release", args=[release.code]), {"file": file}))
 
     return text
+
+
+@pytest.fixture
+def read_here(monkeypatch):
+    """Read a well-formed upload in-process, because each subprocess first loads its libraries."""
+    monkeypatch.setattr(sandbox, "run", lambda module, data, limits: digest_pages(data))
 
 
 def test_anonymous_visitor_can_verify_genuine_pdf(row, alice, told):
@@ -95,6 +103,7 @@ def turn(pdf):
     pdf.pages.reverse()
 
 
+@pytest.mark.usefixtures("read_here")
 @pytest.mark.parametrize(
     ("change", "message"),
     [
@@ -112,6 +121,7 @@ def test_verification_reports_changed_missing_or_reordered_pages(row, alice, tol
     assert message in told(release, changed(data, change))
 
 
+@pytest.mark.usefixtures("read_here")
 def test_page_title_does_not_call_modified_pdf_verified(row, alice, told):
     release, data = issued(row, alice)
 
@@ -123,6 +133,7 @@ def test_page_title_does_not_call_modified_pdf_verified(row, alice, told):
     assert "verified" not in title.lower()
 
 
+@pytest.mark.usefixtures("read_here")
 def test_pdf_with_appended_bytes_is_reported_as_resaved(row, alice, told):
     release, data = issued(row, alice)
 
