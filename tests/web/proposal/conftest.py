@@ -1,15 +1,32 @@
-"""Plan fixtures for the proposal tests."""
+"""Fixtures for the proposal tests."""
+
+from contextlib import nullcontext
+from types import SimpleNamespace
 
 import pytest
 
-from planner.engine.importers.vms.files import read_inventory
+from planner.engine import sandbox
+from planner.engine.documents.pdf import child, process
 from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import create_plan
 from tests.support.builders import a_node, a_plan, example
-from tests.support.exports import rvtools, vm_row
 from tests.support.offers import offer_for
 from tests.support.projects import a_project
 from tests.support.vm_imports import add_export
+from tests.web.proposal.inventories import web_servers
+
+
+@pytest.fixture
+def print_here(monkeypatch):
+    """Print documents in-process, because each subprocess would first load all libraries."""
+    start_child = sandbox.Child
+    printer = SimpleNamespace(ask=lambda request, check: child.create(request))
+
+    def start(module, limits):
+        return nullcontext(printer) if module == process.MODULE else start_child(module, limits)
+
+    monkeypatch.setattr(sandbox, "Child", start)
+    monkeypatch.setattr(child.typesetter(), "missing_characters", set())
 
 
 @pytest.fixture
@@ -28,8 +45,7 @@ def moving(team, alice):
     """A plan with two nodes and twelve VMs imported from an RVTools export."""
     nodes = tuple(a_node(name, memory_gib=256) for name in ("HV01", "HV02"))
     plan = create_plan(team=team, plan=a_plan(*nodes), by=alice)
-    export = rvtools([vm_row(f"web{index:02}") for index in range(12)])
-    return add_export(row=plan, by=alice, inventory=read_inventory(export), file_name="a.xlsx")
+    return add_export(row=plan, by=alice, inventory=web_servers(12), file_name="a.xlsx")
 
 
 @pytest.fixture

@@ -40,8 +40,8 @@ def select(web, row, words):
     return {field.name: field.value() or "" for field in form}
 
 
-def submit(web, row, data, **values):
-    return web.post(page_url(row), data | values, follow=True)
+def submit(web, row, data, *, follow=False, **values):
+    return web.post(page_url(row), data | values, follow=follow)
 
 
 def with_more_memory(plan):

@@ -19,7 +19,13 @@ def price_names(sent):
 
 
 def priced(web, url):
-    """Create a proposal with prices and work days, and return the proposal page at ``url``.
+    """Create a proposal with prices and work days, and return the proposal page at ``url``."""
+    price_proposal(web, url)
+    return web.get(url)
+
+
+def price_proposal(web, url):
+    """Create a proposal with prices and work days.
 
     The form is filled in only once for each distinct plan content. Later calls reuse the resulting
     offer, which is cached in ``TYPED``.
@@ -27,14 +33,13 @@ def priced(web, url):
     row = PlanRow.objects.select_related("team").get(code=url.split("/")[2])
     plan = tuple(row.digests.values())
     if plan not in TYPED:
-        page = with_typed_prices(web, url)
+        with_typed_prices(web, url)
         TYPED[plan] = offer_of(row)
-        return page
+        return
     by = get_user(web)
     first = create_first_offer(row=row, by=by)
     offer = replace(TYPED[plan], options=read_offer(first).options)
     save_offer(stored=first, offer=offer, version=first.version, by=by)
-    return web.get(url)
 
 
 def with_typed_prices(web, url):

@@ -6,16 +6,17 @@ import zipfile
 
 import pytest
 
+from planner.engine.documents.word.writer import write_word
 from planner.engine.offers.client_request import ClientRequest
 from planner.models import Membership, Plan as PlanRow, Release, Review, User
 from planner.services.accounts.api_tokens import create_token
 from planner.services.approval import answer_review, request_review
-from planner.services.documents.production import printer
 from planner.services.offers.approved_totals import draft_approvals
 from planner.services.offers.drafts import draft
 from planner.services.offers.storing import current_offer
 from planner.services.projects.status_cache import status_of
 from tests.agreement.extras import Job, stored
+from tests.documents.proposal.reading import no_pictures
 from tests.support.jobs import editing_guest
 from tests.support.pages import form_data
 from tests.support.requests import own_line, prices_with, request_for
@@ -67,18 +68,17 @@ def test_prices_takes_the_request_and_can_clear_it(job):
     assert job.offer.request is None
 
 
-@pytest.mark.parametrize(
-    ("name", "text"),
-    [("budget", "USD 5,000"), ("term_months", "0"), ("lease_rate", "3090"), ("rack_units", "many")],
-)
-def test_prices_refuses_an_impossible_value_and_keeps_the_rest(job, name, text):
+def test_prices_refuses_an_impossible_value_and_keeps_the_rest(job):
     web, url = job.web, job.url("plan-proposal-edit-prices")
+    sent = form_data(web.get(url)) | TYPED
+    wrong = {"budget": "USD 5,000", "term_months": "0", "lease_rate": "3090", "rack_units": "many"}
 
-    response = web.post(url, form_data(web.get(url)) | TYPED | {name: text})
+    for name, text in wrong.items():
+        response = web.post(url, sent | {name: text})
 
-    assert list(response.context["form"].errors) == [name]
-    assert response.context["editor"].request.is_open
-    assert job.offer.request is None
+        assert list(response.context["form"].errors) == [name]
+        assert response.context["editor"].request.is_open
+        assert job.offer.request is None
 
 
 def test_send_warns_about_an_unstated_budget_that_is_exceeded(job):
@@ -91,11 +91,12 @@ def test_send_warns_about_an_unstated_budget_that_is_exceeded(job):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("stub_proposal_pdf")
 @pytest.mark.parametrize("is_stated", [False, True])
 def test_budget_reaches_the_client_only_if_it_is_stated(job, is_stated):
     job.save_prices(TYPED | ({"states_budget": "on"} if is_stated else {}))
     shown = draft(job.first, job.offer, job.user)
-    word = zipfile.ZipFile(io.BytesIO(shown.file(printer, "docx")))
+    word = zipfile.ZipFile(io.BytesIO(write_word(shown.document(), no_pictures)))
 
     page = job.open_link()
 

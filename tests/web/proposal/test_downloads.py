@@ -8,7 +8,7 @@ from planner.services.background import jobs
 from planner.services.documents import exports
 from tests.support.jobs import job_at, open_page
 from tests.support.pages import form_data, markup
-from tests.web.proposal.pricing import priced
+from tests.web.proposal.pricing import price_proposal, priced
 
 pytestmark = pytest.mark.django_db
 
@@ -30,7 +30,7 @@ def test_pdf_is_prerendered_on_page_open_but_not_after_save(web, row, proposal_u
 
 
 def test_download_serves_prerendered_pdf(web, row, proposal_url):
-    priced(web, proposal_url)
+    price_proposal(web, proposal_url)
     web.post(f"{proposal_url}prepare/")
     finish(OfferDocument.objects.get(kind="proposal", is_requested=False))
     assert web.get(f"{proposal_url}proposal.pdf").status_code == 302
@@ -41,6 +41,7 @@ def test_download_serves_prerendered_pdf(web, row, proposal_url):
     assert "-proposal-draft-" in file["Content-Disposition"]
 
 
+@pytest.mark.usefixtures("stub_proposal_pdf")
 @pytest.mark.parametrize(
     ("stage", "label"), [("sent", "Download proposal"), ("accepted", "Download draft")]
 )
@@ -59,7 +60,7 @@ def test_incomplete_proposal_is_not_prerendered(web, row, proposal_url):
 
 
 def test_download_creates_only_requested_file_type(web, row, proposal_url):
-    priced(web, proposal_url)
+    price_proposal(web, proposal_url)
 
     web.post(f"{proposal_url}files/", {"kind": "proposal_word"})
 
@@ -69,7 +70,7 @@ def test_download_creates_only_requested_file_type(web, row, proposal_url):
 def test_guest_gets_404_for_proposal_download_and_its_status(
     sign_in, alice, mallory, row, proposal_url
 ):
-    priced(sign_in(alice), proposal_url)
+    price_proposal(sign_in(alice), proposal_url)
     sign_in(alice).post(f"{proposal_url}files/")
     document = OfferDocument.objects.get()
     finish(document)

@@ -16,7 +16,7 @@ from planner.services.plans.saving import save_plan
 from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data, texts
 from tests.support.projects import accept, plans_of, release
-from tests.web.proposal.pricing import offer_of, priced, totals
+from tests.web.proposal.pricing import offer_of, price_proposal, totals
 
 pytestmark = pytest.mark.django_db
 MIGRATION_TEXTS = {each.value for each in NEW_VMS}
@@ -26,7 +26,7 @@ MIGRATION_TEXTS = {each.value for each in NEW_VMS}
 def web(sign_in, alice, proposal_url):
     """A signed-in client whose plan has a proposal for EUR 296,680."""
     client = sign_in(alice)
-    priced(client, proposal_url)
+    price_proposal(client, proposal_url)
     return client
 
 

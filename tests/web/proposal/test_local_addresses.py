@@ -32,6 +32,7 @@ def test_local_link_has_a_warning(host, is_local):
 
 
 @pytest.mark.django_db
+@pytest.mark.usefixtures("print_here")
 def test_published_documents_omit_a_local_verification_url(project, alice):
     row, site = project["A"], "http://127.0.0.1:8177"
     stored = current_offer(row)

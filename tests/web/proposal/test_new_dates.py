@@ -76,15 +76,22 @@ def client_page(order):
     return web.get(get_share_link_url(web.get("/").wsgi_request, link), follow=True)
 
 
-def differences(order):
-    on_home = order.get("plan").context["marks"]["Proposal"].remark
+def differences(order, overview=None):
+    on_home = (overview or order.get("plan")).context["marks"]["Proposal"].remark
     on_send = order.get("plan-proposal-send").context["differences"]
     assert on_home.startswith("Draft: ") == bool(on_send)
     return on_send
 
 
 def assert_is_settled(order):
-    assert (order.moves, order.warnings, differences(order)) == ({}, [], ())
+    overview = order.get("plan")
+    warnings = overview.context["date_warnings"]
+    assert (order.moves, warnings, differences(order, overview)) == ({}, [], ())
+
+
+def expect_delivery(order, day):
+    """Store the supplier's date, for tests that are not about the Dates step."""
+    order.revise(delivery_on=str(day))
 
 
 def test_order_is_settled_until_something_moves(order):
@@ -122,11 +129,11 @@ def test_suppliers_date_moves_the_plan_at_once_and_is_sent_without_a_new_order(o
 
 
 def test_second_delay_is_measured_from_the_sent_dates_and_can_be_taken_back(order):
-    order.enter(delivery_on=LATE)
+    expect_delivery(order, LATE)
     first = order.moves["Handover"]
     order.send()
 
-    order.enter(delivery_on=LATE + WEEK)
+    expect_delivery(order, LATE + WEEK)
     second = order.moves["Handover"]
     assert second.before == first.after
     assert "the client was told" in order.warnings[-1]
@@ -164,7 +171,7 @@ def test_new_cluster_has_dates_that_follow_the_delivery(team, alice):
 
 
 def test_suppliers_date_reaches_the_overview(order, alice):
-    order.enter(delivery_on=LATE)
+    expect_delivery(order, LATE)
 
     assert date(LATE) in order.get("plan").context["next"].text
 
@@ -207,12 +214,13 @@ def test_every_cluster_moves(team, alice):
     assert (second.warnings, what_was_signed(order)) == ([], signed)
 
 
+@pytest.mark.usefixtures("print_here")
 def test_paper_order_gets_one_page_and_no_link(draft):
     order = draft.publish()
     paper = {"number": "1", "signed_on": "2027-01-04", "name": "Dana Roy"}
     order.web.post(order.url("plan-proposal-paper-order"), paper)
     signed = what_was_signed(order)
-    order.enter(delivery_on=LATE)
+    expect_delivery(order, LATE)
     moves = order.moves
 
     order.send("The array is on back order.")
@@ -295,7 +303,7 @@ def test_other_edits_stay_in_the_draft(order):
 
 
 def test_other_work_needs_a_new_version(order, alice):
-    order.enter(delivery_on=LATE)
+    expect_delivery(order, LATE)
     edits = (TaskEdit(name="move_vms.wave-2", minutes=300),)
 
     save(order.row, alice, lambda plan: with_work(plan, edits=edits))
@@ -316,10 +324,10 @@ def test_new_start_and_durations_apply_once_they_are_sent(order):
 
 
 def test_stale_form_and_second_click_send_nothing(order):
-    order.enter(delivery_on=LATE)
+    expect_delivery(order, LATE)
     web, url = order.web, order.url("plan-order-dates")
     stale = form_data(order.get("plan-order"), "new-dates")
-    order.enter(delivery_on=LATE + WEEK)
+    expect_delivery(order, LATE + WEEK)
 
     page = web.post(url, stale | {"note": "Back order"}, follow=True)
 
@@ -332,7 +340,7 @@ def test_stale_form_and_second_click_send_nothing(order):
 
 
 def test_progress_since_the_page_was_opened_makes_it_stale(order):
-    order.enter(delivery_on=LATE)
+    expect_delivery(order, LATE)
     form = form_data(order.get("plan-order"), "new-dates")
     with on("2027-06-01"):
         order.finish(*(task.key for task in tasks(order)[:2]))
@@ -345,14 +353,14 @@ def test_progress_since_the_page_was_opened_makes_it_stale(order):
 def test_expired_link_is_replaced_and_lasts_until_the_end(order):
     with on("2027-03-15"):
         assert not ShareLink.objects.open()
-        order.enter(delivery_on=LATE)
+        expect_delivery(order, LATE)
         order.send()
 
         assert ShareLink.objects.open().get().expires_at.date() > tasks(order)[-1].ends_on
 
 
 def test_closed_project_takes_no_dates_and_shows_no_warning(order, alice):
-    order.enter(delivery_on=LATE, finish_by=LATE)
+    order.revise(delivery_on=str(LATE), finish_by=str(LATE))
     form = form_data(order.get("plan-order"), "new-dates")
     set_closed(row=reloaded(order.row), is_closed=True, by=alice)
 
@@ -382,13 +390,17 @@ def test_rest_sends_the_dates_once(order, alice):
 
 
 @pytest.mark.parametrize("field", ["delivery_on", "finish_by"])
-@pytest.mark.parametrize("text", ["2027-02-30", "1999-12-31", "2100-01-01", "9999-12-31"])
-def test_impossible_date_is_refused_beside_its_field(draft, field, text):
-    page = draft.enter(**{field: text, "title": "Kept"})
+def test_impossible_date_is_refused_beside_its_field(draft, field):
+    web, url = draft.web, draft.url("plan-proposal-edit-dates")
+    sent = form_data(web.get(url)) | {"title": "Kept"}
 
-    assert list(page.context["form"].errors) == [field]
-    assert form_data(page)["title"] == ["Kept"]
-    assert getattr(read_offer(current_offer(draft.row)), field) is None
+    for text in ("2027-02-30", "1999-12-31", "2100-01-01", "9999-12-31"):
+        page = web.post(url, sent | {field: text})
+
+        assert page.status_code == 200, text
+        assert list(page.context["form"].errors) == [field]
+        assert form_data(page)["title"] == ["Kept"]
+        assert getattr(read_offer(current_offer(draft.row)), field) is None
 
 
 def remarks(order):
@@ -432,7 +444,7 @@ def test_end_after_the_clients_last_day_is_reported_wherever_the_tasks_are(draft
 def test_guest_gets_the_milestones_but_nothing_else_of_the_proposal(order, bob):
     phases = read_offer(current_offer(order.row)).phases
     order.revise(phases=(*phases[:-1], replace(phases[-1], name="Secret party")))
-    order.enter(delivery_on=LATE, finish_by=LATE)
+    order.revise(delivery_on=str(LATE), finish_by=str(LATE))
     order.row.team.memberships.filter(user=bob).delete()
     order.row.guests.create(user=bob, role="viewer")
     guest = Person(bob).browser
@@ -486,11 +498,11 @@ def test_time_that_was_offered_for_a_longer_option_absorbs_a_late_delivery(team,
         return [(phase.start, phase.end) for phase in phases]
 
     offered = periods(with_options)
-    with_options.enter(delivery_on=DELIVERY + WEEK)
+    expect_delivery(with_options, DELIVERY + WEEK)
     assert periods(with_options)[-1] == offered[-1]
 
     for each in (order, with_options):
-        each.enter(delivery_on=DELIVERY + 10 * WEEK)
+        expect_delivery(each, DELIVERY + 10 * WEEK)
     assert periods(with_options)[-1] == periods(order)[-1] > offered[-1]
 
     with_options.send()
@@ -522,7 +534,7 @@ def test_undoing_the_acceptance_keeps_the_dates_that_the_client_has(draft, alice
     order = draft.publish()
     for stage in ("sent", "accepted"):
         enter_stage(row=reloaded(order.row), stage=stage, by=alice)
-    order.enter(delivery_on=LATE)
+    expect_delivery(order, LATE)
     order.send()
 
     enter_stage(row=reloaded(order.row), stage="accepted", by=alice, undo=True)
@@ -535,13 +547,13 @@ def test_waves_that_are_listed_by_month_can_be_sent(draft, monkeypatch):
     monkeypatch.setattr(migration_work, "MAX_LISTED_WAVES", 1)
     order = draft.accept()
 
-    order.enter(delivery_on=LATE - WEEK)
+    expect_delivery(order, LATE - WEEK)
 
     assert any(move.outage for move in order.moves.values())
 
 
 def test_notice_restates_how_long_the_client_needs_vmware(order):
-    order.enter(delivery_on=LATE)
+    expect_delivery(order, LATE)
     order.send()
 
     retired_on = dated_tasks(reloaded(order.row).document, order.dates).retirement.ends_on
@@ -557,7 +569,7 @@ def test_notice_restates_the_time_without_security_updates_only_if_it_has_change
     offered = order.dates.delivery
 
     def weeks_after_sending(delivery_on):
-        order.enter(delivery_on=delivery_on)
+        expect_delivery(order, delivery_on)
         order.send()
         text = dates_notice(order.version.new_dates.first()).text
         return re.findall(r"security updates for about (\d+) weeks", text)

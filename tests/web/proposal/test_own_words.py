@@ -36,6 +36,7 @@ def remove_vm(row, by):
     save(row, by, lambda plan: replace(plan, vms=plan.vms[:-1]))
 
 
+@pytest.mark.usefixtures("print_here")
 def test_pdf_word_and_client_page_print_the_same_plain_texts(web, team, alice):
     today, _ = a_running_project(team, alice, add_node)
     create(web, today)

@@ -64,7 +64,7 @@ def test_second_edit_of_the_same_passage_needs_confirmation(web, row):
     data = select(web, row, SERVERS)
     submit(web, row, data, text="Theirs")
 
-    page = submit(web, row, data, text="Mine")
+    page = submit(web, row, data, follow=True, text="Mine")
 
     assert texts(row) == ["Theirs"]
     submit(web, row, page.context["form"].data.dict())
@@ -76,7 +76,7 @@ def test_edit_of_a_passage_that_changed_meanwhile_blocks_publishing_until_kept(w
     data = select(web, row, SERVERS)
     save(row, alice, with_more_memory)
 
-    page = submit(web, row, data, text="Like those in Leeds")
+    page = submit(web, row, data, follow=True, text="Like those in Leeds")
 
     assert "Leeds" not in page.context["pages"]
     assert "<ins>" in page.text
@@ -99,7 +99,7 @@ def test_text_beyond_a_limit_is_refused_at_its_field_and_kept(
     offer = replace(stored(row), edits=edits)
     save_offer(stored=current_offer(row), offer=offer, version=1, by=alice)
 
-    page = submit(web, row, select(web, row, SERVERS), text="x" * length)
+    page = submit(web, row, select(web, row, SERVERS), follow=True, text="x" * length)
 
     ((anchor, message),) = page.context["errors"]
     assert anchor == "id_text"

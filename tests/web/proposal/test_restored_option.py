@@ -22,6 +22,14 @@ def add_line(row, user, name, **quantity):
     save_offer(stored=stored, offer=offer, version=stored.version, by=user)
 
 
+def store_days(row, user, **days):
+    """Store the days of the first phase, by option."""
+    stored = current_offer(row)
+    offer = read_offer(stored)
+    phases = (replace(offer.phases[0], days=days, source=None), *offer.phases[1:])
+    save_offer(stored=stored, offer=replace(offer, phases=phases), version=stored.version, by=user)
+
+
 def test_restored_option_has_its_own_name_days_and_quantities(web, row, alice):
     option = add_option(row=row, by=alice)
     create(web, row)
@@ -33,7 +41,7 @@ def test_restored_option_has_its_own_name_days_and_quantities(web, row, alice):
     before = draft_of(row, alice)
 
     edit(web, row, {"remove-option": "B"})
-    edit(web, row, {"days-0-A": "4"})
+    store_days(row, alice, A=4)
     add_line(row, alice, "Disposal", A=1)
     edit(web, row, {"offer-option": str(option.code)})
 
@@ -61,25 +69,25 @@ def test_option_is_restored_as_last_removed_even_without_days(web, row, alice):
     option = add_option(row=row, by=alice)
     create(web, row)
 
-    for typed, days in (("7", {"A": 4, "B": 7}), ("", {"A": 4})):
-        edit(web, row, {"days-0-A": "4", "days-0-B": typed})
+    for days in ({"A": 4, "B": 7}, {"A": 4}):
+        store_days(row, alice, **days)
         edit(web, row, {"remove-option": "B"})
         edit(web, row, {"offer-option": str(option.code)})
 
         assert draft_of(row, alice).offer.phases[0].days == days
 
 
-def test_restoring_again_from_a_stale_page_keeps_later_edits(web, row, alice):
+def test_restoring_again_from_a_stale_page_keeps_later_edits(web, row, alice, proposal_url):
     option = add_option(row=row, by=alice)
     create(web, row)
-    edit(web, row, {"days-0-B": "7"})
+    store_days(row, alice, B=7)
     restore = form_data(edit(web, row, {"remove-option": "B"}, follow=True)) | {
         "offer-option": str(option.code)
     }
-    edit(web, row, restore)
+    web.post(proposal_url, restore)
     edit(web, row, {"days-0-B": "9"})
 
-    edit(web, row, restore)
+    web.post(proposal_url, restore)
 
     offer = draft_of(row, alice).offer
     assert (offer.keys, offer.phases[0].days["B"]) == (("A", "B"), 9)

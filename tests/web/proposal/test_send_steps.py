@@ -23,13 +23,13 @@ from planner.models import (
 from planner.services import approval, releases
 from planner.services.background import worker
 from planner.services.links import sharing
-from planner.services.offers.drafts import Draft
+from planner.services.offers.drafts import Draft, with_current_items
+from planner.services.offers.storing import current_offer, read_offer, save_offer
 from planner.services.plans.saving import save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.teams.members import remove_member
 from tests.support.pages import form_data, markup
 from tests.support.projects import a_project, accept, current_status, plans_of
-from tests.web.proposal.pricing import price_names
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("stub_proposal_pdf")]
 SEND = "Send the proposal to Nordsee Logistics"
@@ -44,12 +44,18 @@ def web(alice):
 
 
 @pytest.fixture
-def row(team, alice, web):
+def row(team, alice):
     """Option A of a project whose two options are priced."""
     row = a_project(team, alice)["A"]
-    sent = form_data(web.get(url(row, "proposal")), "answers")
-    values = dict.fromkeys([*price_names(sent), "day_rate"], "1000")
-    edit(web, row, currency="EUR", **values, **{"days-2-A": "9", "days-2-B": "9"})
+    stored = current_offer(row)
+    offer = with_current_items(row, alice, read_offer(stored))
+    phases = list(offer.phases)
+    phases[2] = replace(phases[2], days={"A": 9, "B": 9})
+    prices = tuple(replace(line, unit_price_cents=100_000) for line in offer.prices)
+    offer = replace(
+        offer, currency="EUR", day_rate_cents=100_000, prices=prices, phases=tuple(phases)
+    )
+    save_offer(stored=stored, offer=offer, version=stored.version, by=alice)
     return row
 
 
@@ -73,9 +79,14 @@ def publish_form(web, row):
     return form_data(web.get(url(row)), "publish") | {"link": "yes"}
 
 
-def publish(web, row, sent=None):
+def submit_and_print(web, row, sent=None):
     web.post(url(row, "proposal-send-release"), sent or publish_form(web, row))
     worker.run_batch()
+
+
+def publish(web, row, sent=None):
+    """Publish the draft, and return the Send page."""
+    submit_and_print(web, row, sent)
     return web.get(url(row))
 
 
@@ -116,8 +127,8 @@ def test_publishing_ends_with_client_link_and_only_then_is_project_sent(web, row
 def test_submitting_twice_publishes_one_version_with_one_link(web, row):
     sent = publish_form(web, row)
     web.post(url(row, "proposal-send-release"), sent)
-    publish(web, row, sent)  # a second click while the PDF is being created
-    publish(web, row, sent)  # and a third one after that
+    submit_and_print(web, row, sent)  # a second click while the PDF is being created
+    submit_and_print(web, row, sent)  # and a third one after that
 
     assert (Release.objects.count(), ShareLink.objects.count()) == (1, 1)
 
@@ -163,7 +174,7 @@ def test_version_without_link_is_sent_once_user_says_so_or_creates_link(web, row
     web.post(url(row, "stage"), {"undo": "sent"})
     assert stage(row) == "draft"
 
-    publish(web, row, form_data(page, "create-link") | {"link": "yes"})
+    submit_and_print(web, row, form_data(page, "create-link") | {"link": "yes"})
     assert (stage(row), Release.objects.count()) == ("sent", 1)
     sharing.revoke_link(link=ShareLink.objects.get(), by=alice)  # before anyone opened it
     assert stage(row) == "draft"
@@ -208,15 +219,16 @@ def test_next_step_follows_approval_by_only_other_member_who_is_editor(web, row,
     assert step(web, row).title == step(web, plans_of(row)["B"]).title == "Waiting on Bob"
 
     respond(sign_in(bob), row, "returned", "Too cheap")
-    assert step(web, row).title == "Changes requested by Bob"
-    assert "Too cheap" in web.get(step(web, row).url).text
+    returned = step(web, row)
+    assert returned.title == "Changes requested by Bob"
+    assert "Too cheap" in web.get(returned.url).text
     edit(web, row, day_rate="1100")
     assert step(web, row).title == SEND
 
     web.post(url(row), {"reviewers": [bob.pk]})
     respond(sign_in(bob), row, "approved")
     assert step(web, row).title == "Approved: send the proposal"
-    publish(web, row)
+    submit_and_print(web, row)
     assert step(web, row).title.startswith("Decision from Nordsee Logistics due by ")
 
 
@@ -234,7 +246,8 @@ def test_required_approval_is_suggested_and_lapses_when_an_option_changes(
     plan = snapshot(other)
     renamed = replace(plan, cluster=replace(plan.cluster, name="OTHER"))
     save_plan(row=other, plan=renamed, version=other.version, by=alice)
-    assert (step(web, row).title, step(web, row).button) == (SEND, "Request approval")
+    next_step = step(web, row)
+    assert (next_step.title, next_step.button) == (SEND, "Request approval")
 
 
 def test_editor_cannot_give_approval_that_team_requires(web, row, alice, bob, sign_in):
@@ -262,7 +275,7 @@ def test_project_stops_waiting_on_reviewer_who_left_team(web, row, alice, carol)
 
 
 def test_next_steps_after_acceptance_lead_into_accepted_option(web, row, alice):
-    publish(web, row)
+    submit_and_print(web, row)
     accept(Release.objects.get(), alice, "B")
     won = plans_of(row)["B"]
 
@@ -275,7 +288,7 @@ def test_next_steps_after_acceptance_lead_into_accepted_option(web, row, alice):
 
 
 def test_versions_of_proposal_and_build_plan_have_different_names(web, row, alice):
-    publish(web, row)
+    submit_and_print(web, row)
     form = web.get(url(row, "documents-release", 1), {"purpose": "as_built"})
     releases.release_plan(row=row, by=alice, status="discussion")
 

@@ -2,15 +2,15 @@
 
 import pytest
 
-from tests.support.pages import form_data
-from tests.web.proposal.pricing import priced
+from planner.services.offers.storing import current_offer
+from planner.web.proposal.cost_sheets import save_costs
+from tests.web.proposal.pricing import price_proposal
 
 
 @pytest.fixture
-def editor(sign_in, alice, proposal_url):
+def editor(sign_in, alice, row, proposal_url):
     """A signed-in client whose proposal for EUR 296,680 has empty costs."""
     client = sign_in(alice)
-    page = priced(client, proposal_url)
-    assert "Your cost" not in page.text
-    client.post(proposal_url, form_data(page) | {"use-costs": ""})
+    price_proposal(client, proposal_url)
+    save_costs(current_offer(row), {})
     return client

@@ -30,11 +30,11 @@ def names(sent):
     return list(zip(costs, price_names(sent), strict=False))
 
 
-def mark_up_server(client, url, cost="11,480", markup="15", **others):
+def mark_up_server(client, url, cost="11,480", markup="15", *, follow=False, **others):
     sent = form_data(client.get(url))
     cost_name, price_name = names(sent)[0]
     typed = {cost_name: cost, price_name: "", "markup-hardware": markup}
-    return client.post(url, sent | typed | others, follow=True)
+    return client.post(url, sent | typed | others, follow=follow)
 
 
 def server_cents(row):

@@ -14,7 +14,7 @@ from planner.services.offers.storing import OfferConflictError, current_offer, s
 from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data
 from tests.web.proposal.prices.costs import custom_line
-from tests.web.proposal.pricing import offer_of, priced
+from tests.web.proposal.pricing import offer_of, price_proposal
 
 pytestmark = pytest.mark.django_db
 
@@ -23,11 +23,11 @@ pytestmark = pytest.mark.django_db
 def post(sign_in, alice, proposal_url):
     """Posts changes to a proposal for EUR 296,680."""
     client = sign_in(alice)
-    priced(client, proposal_url)
+    price_proposal(client, proposal_url)
 
-    def post(**changes):
+    def post(*, follow=False, **changes):
         sent = form_data(client.get(proposal_url)) | changes
-        return client.post(proposal_url, sent, follow=True)
+        return client.post(proposal_url, sent, follow=follow)
 
     return post
 
@@ -36,7 +36,7 @@ def test_hours_convert_the_page_the_table_and_the_terms_and_back(post, row, alic
     post(day_rate="1320", **{"days-0-A": "5.5"})
     in_days = offer_of(row)
 
-    shown = form_data(post(**{"labor-unit": "hour"}))
+    shown = form_data(post(follow=True, **{"labor-unit": "hour"}))
     in_hours = offer_of(row)
     printed = str(draft(row, in_hours, alice).suggested_document)
     post(**{"labor-unit": "day"})
@@ -95,7 +95,7 @@ def test_monthly_item_counts_twelve_times_a_year_and_not_in_the_total(post, row)
     cells = {f"prices-0-{name}": value for name, value in line.items()}
 
     post(**cells, **{"prices-TOTAL_FORMS": "1"})
-    page = post()
+    page = post(follow=True)
 
     assert all_totals(offer_of(row))["A"] == before | {"annual": 288_000}
     assert "240 per month" in Html(page.text).text

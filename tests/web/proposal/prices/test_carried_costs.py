@@ -18,7 +18,8 @@ from tests.services.started_work import on
 from tests.support.details import ANSWERS, MODELS, enter, option_b, single
 from tests.support.generated import count_cases
 from tests.support.pages import form_data, texts
-from tests.support.projects import save
+from tests.support.projects import reloaded, save
+from tests.web.design.pages import browser_of
 from tests.web.proposal.prices.costs import (
     import_quote,
     list_cost,
@@ -37,15 +38,23 @@ class Prices:
     def __init__(self, web, row):
         self.web, self.url = web, reverse("plan-proposal", args=[row.code])
         self.licenses_cents = 50_000
+        self.row, self._opened = row, None
         web.post(self.url)
         self.save(currency="EUR", **{"use-costs": ""})
 
     @property
     def page(self):
-        return self.web.get(self.url)
+        """The page is opened again only after a save, or if its plan, offer or costs differ."""
+        row = reloaded(self.row)
+        costs = list(CostSheet.objects.values_list("values", flat=True))
+        state = (self.web, row.version, current_offer(row.proposal_plan).version, costs)
+        if self._opened is None or self._opened[0] != state:
+            self._opened = state, self.web.get(self.url)
+        return self._opened[1]
 
     def save(self, **typed):
         assert self.web.post(self.url, form_data(self.page) | typed).status_code == 302
+        self._opened = None
 
     def store_lines(self):
         """Change the price of the licenses, because a save without changes stores no line."""
@@ -135,7 +144,7 @@ def test_another_model_gets_no_cost_from_a_price_that_is_typed_again(team, alice
     enter(row, alice, "nodes/*/model", "Fabrikam R3")
 
     with on(timezone.localdate() + timedelta(1)):
-        prices.web = sign_in(alice)
+        prices.web = browser_of(alice)
         prices.save(**{names(form_data(prices.page))[0][1]: "9,600"})
         assert prices.lines()[0] == (None, "9,600")
 

@@ -19,11 +19,12 @@ from planner.services.plans.saving import create_plan
 from planner.services.teams.prices import list_digest, save_price_list
 from planner.services.workload.moves import change_settings
 from tests.support.builders import EXAMPLES, a_plan
-from tests.support.exports import HOSTS, INFO, rvtools, vm_row
+from tests.support.exports import HOSTS, INFO, vm_row
 from tests.support.pages import form_data, markup
 from tests.support.projects import accept, release
 from tests.support.vm_imports import add_export
 from tests.support.workbooks import workbook
+from tests.web.proposal.inventories import web_servers
 from tests.web.proposal.pricing import price_names, rows_of
 
 pytestmark = pytest.mark.django_db
@@ -34,16 +35,16 @@ SITE = {"domain": "corp.example.com", "subnet": "10.20.10.0/24"}
 
 @pytest.fixture
 def add_plan(team, alice):
-    def add(export):
+    def add(inventory):
         plan = create_plan(team=team, plan=a_plan(), by=alice)
-        return add_export(row=plan, by=alice, inventory=read_inventory(export), file_name="a.xlsx")
+        return add_export(row=plan, by=alice, inventory=inventory, file_name="a.xlsx")
 
     return add
 
 
 @pytest.fixture
 def row(add_plan):
-    return add_plan(rvtools(ROWS))
+    return add_plan(web_servers(len(ROWS)))
 
 
 @pytest.fixture
@@ -159,7 +160,8 @@ def test_non_vmware_plan_shows_cost_comparison_only_on_request(web, team, alice)
 
 def test_proposal_page_asks_for_vmware_core_count_when_rvtools_export_lacks_it(web, add_plan):
     info = (*HOSTS[:2], "# CPU", "# Cores")
-    row = add_plan(workbook({"vInfo": [INFO, *ROWS], "vHost": [info, ("esx1", "Old", 2, 0)]}))
+    export = workbook({"vInfo": [INFO, *ROWS], "vHost": [info, ("esx1", "Old", 2, 0)]})
+    row = add_plan(read_inventory(export))
     web.post(address(row, "servers-choice"), SERVER)
 
     assert (
@@ -273,7 +275,7 @@ def test_vmware_is_priced_for_the_hosts_of_the_imported_clusters(web, team, alic
         SourceHost("esx1", "Production", sockets=2, cores=32, vms=len(ROWS)),
         SourceHost("esx2", "DMZ", sockets=2, cores=64, vms=50),
     )
-    inventory = replace(read_inventory(rvtools(ROWS)), hosts=hosts)
+    inventory = replace(web_servers(len(ROWS)), hosts=hosts)
     row = create_plan(team=team, plan=a_plan(), by=alice)
     row = add_export(row=row, by=alice, inventory=inventory, file_name="a.xlsx")
     web.post(address(row, "servers-choice"), SERVER)

@@ -29,8 +29,8 @@ def row(team, alice):
     return row
 
 
-def save(web, url, **values):
-    return web.post(url, form_data(web.get(url)) | values, follow=True)
+def save(web, url, *, follow=False, **values):
+    return web.post(url, form_data(web.get(url)) | values, follow=follow)
 
 
 def amounts(row):
@@ -43,7 +43,7 @@ def amounts(row):
     [("EUR", None, None), ("CHF", 610_000, 61_000), ("GBP", 520_000, 52_000)],
 )
 def test_remembered_prices_follow_the_currency(web, row, proposal_url, currency, price, day_rate):
-    page = save(web, proposal_url, currency=currency)
+    page = save(web, proposal_url, follow=True, currency=currency)
 
     assert amounts(row) == ({price, None}, day_rate)
     for line in read_offer(current_offer(row)).prices:
@@ -56,7 +56,7 @@ def test_typed_prices_stay_with_a_notice(web, row, proposal_url):
     fields = [name for name in form_data(web.get(proposal_url)) if name.startswith("price-")]
     save(web, proposal_url, day_rate="700", **{fields[0]: "4000"})
 
-    page = save(web, proposal_url, currency="EUR", **{fields[1]: "3000"})
+    page = save(web, proposal_url, follow=True, currency="EUR", **{fields[1]: "3000"})
 
     assert amounts(row) == ({400_000, 300_000, None}, 70_000)
     assert "not converted from GBP to EUR" in page.text

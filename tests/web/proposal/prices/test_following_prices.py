@@ -61,11 +61,11 @@ def test_entered_cost_is_not_compared_with_the_price_list(web, row, alice, propo
     list_cost(row, alice, 1_000_000)
     mark_up_server(web, proposal_url, cost="10,000")
 
-    assert "take-costs" not in mark_up_server(web, proposal_url, cost="9,000").text
+    assert "take-costs" not in mark_up_server(web, proposal_url, follow=True, cost="9,000").text
 
 
 def test_prices_follow_a_markup_that_a_colleague_saved_meanwhile(web, row, proposal_url):
-    sent = form_data(mark_up_server(web, proposal_url, markup="17.293%"))
+    sent = form_data(mark_up_server(web, proposal_url, follow=True, markup="17.293%"))
     save(web, proposal_url, sent | {"markup-hardware": "30"})
 
     save(web, proposal_url, sent | custom_line(0, "Rack", "1,000"))
@@ -76,7 +76,7 @@ def test_prices_follow_a_markup_that_a_colleague_saved_meanwhile(web, row, propo
 
 
 def test_price_that_is_typed_to_hold_it_stays(web, row, proposal_url):
-    sent = form_data(mark_up_server(web, proposal_url))
+    sent = form_data(mark_up_server(web, proposal_url, follow=True))
 
     save(web, proposal_url, sent | {"markup-hardware": "30", names(sent)[0][1]: "13,202"})
     save(web, proposal_url, sent | {"day_rate": "999"})
@@ -97,7 +97,7 @@ def fail_to_save(web, url, sent, model):
 
 @pytest.mark.parametrize("model", [CostSheet, OfferRevision])
 def test_failed_save_stores_neither_prices_nor_costs(web, row, proposal_url, model):
-    sent = form_data(mark_up_server(web, proposal_url))
+    sent = form_data(mark_up_server(web, proposal_url, follow=True))
     before = offer_of(row), CostSheet.objects.get().values
 
     fail_to_save(web, proposal_url, sent | {"markup-hardware": "30"}, model)

@@ -37,7 +37,7 @@ PAGES = ("", "-send", "-edit-dates", "-edit-text", "-costs")
 
 
 def test_empty_price_follows_its_cost_and_a_typed_one_stays(editor, row, proposal_url):
-    sent = form_data(mark_up_server(editor, proposal_url))
+    sent = form_data(mark_up_server(editor, proposal_url, follow=True))
     cost_name, price_name = names(sent)[0]
     assert (server_cents(row), sent[price_name]) == (1_320_200, [""])
 
@@ -53,7 +53,7 @@ def test_empty_price_follows_its_cost_and_a_typed_one_stays(editor, row, proposa
     ("markup", "cents"), [("15 %", 1_150_000), ("0.5%", 1_005_000), ("150", 2_500_000)]
 )
 def test_markup_is_read_like_any_percentage(editor, row, proposal_url, markup, cents):
-    sent = form_data(mark_up_server(editor, proposal_url, "10,000", markup))
+    sent = form_data(mark_up_server(editor, proposal_url, "10,000", markup, follow=True))
 
     assert editor.post(proposal_url, sent).status_code == 302
     assert server_cents(row) == cents
@@ -66,7 +66,7 @@ def test_line_without_a_markup_is_not_sold_at_cost(editor, row, proposal_url):
 
 
 def test_margin_is_that_of_the_items_with_a_cost_after_the_discount(editor, row, proposal_url):
-    page = mark_up_server(editor, proposal_url, discount_percent="10")
+    page = mark_up_server(editor, proposal_url, follow=True, discount_percent="10")
 
     # Six servers sell for 79,212 less 7,921.20, and cost 68,880.
     assert "2,410.80 (3.4%)" in Html(page.text).text
@@ -76,7 +76,9 @@ def test_margin_is_that_of_the_items_with_a_cost_after_the_discount(editor, row,
 def test_custom_line_follows_its_cost_until_the_costs_are_removed(editor, row, proposal_url):
     line = {"name": "CALs", "cost": "40", "quantity_A": "10", "group": "licences"}
     typed = {f"prices-0-{name}": value for name, value in line.items()}
-    sent = form_data(mark_up_server(editor, proposal_url, **typed, **{"markup-licences": "10"}))
+    sent = form_data(
+        mark_up_server(editor, proposal_url, follow=True, **typed, **{"markup-licences": "10"})
+    )
     assert offer_of(row).prices[-1].unit_price_cents == 4_400
 
     renamed = {"prices-0-name": "User CALs", "prices-0-cost": "50"}
@@ -90,24 +92,25 @@ def test_custom_line_follows_its_cost_until_the_costs_are_removed(editor, row, p
     assert not CostSheet.objects.exists()
 
 
-@pytest.mark.parametrize(
-    ("cost", "markup"),
-    [("-1", "15"), ("USD 11,480", "15"), ("1", "-1"), ("1", "1000.1"), ("1", "0.15")],
-)
-def test_bad_cost_or_markup_is_marked_and_nothing_is_lost(editor, row, proposal_url, cost, markup):
-    before = offer_of(row)
+def test_bad_cost_or_markup_is_marked_and_nothing_is_lost(editor, row, proposal_url):
+    before, form = offer_of(row), form_data(editor.get(proposal_url))
+    cost_name, price_name = names(form)[0]
+    cases = [("-1", "15"), ("USD 11,480", "15"), ("1", "-1"), ("1", "1000.1"), ("1", "0.15")]
 
-    page = mark_up_server(editor, proposal_url, cost, markup, day_rate="999")
+    for cost, markup in cases:
+        typed = {cost_name: cost, price_name: "", "markup-hardware": markup, "day_rate": "999"}
+        page = editor.post(proposal_url, form | typed)
 
-    sent = form_data(page)
-    ((anchor, _),) = page.context["errors"]
-    assert f'id="{anchor}_error"' in page.text
-    assert [sent[names(sent)[0][0]], sent["markup-hardware"]] == [[cost], [markup]]
-    assert (sent["day_rate"], offer_of(row)) == (["999"], before)
+        assert page.status_code == 200, typed
+        sent = form_data(page)
+        ((anchor, _),) = page.context["errors"]
+        assert f'id="{anchor}_error"' in page.text
+        assert [sent[cost_name], sent["markup-hardware"]] == [[cost], [markup]]
+        assert (sent["day_rate"], offer_of(row)) == (["999"], before)
 
 
 def test_two_people_who_edit_different_costs_keep_both(editor, row, proposal_url):
-    sent = form_data(mark_up_server(editor, proposal_url))
+    sent = form_data(mark_up_server(editor, proposal_url, follow=True))
     (server_cost, _), (other_cost, other_price) = names(sent)[:2]
 
     editor.post(proposal_url, sent | {server_cost: "10,000"})
@@ -157,7 +160,7 @@ def test_custom_lines_need_their_own_names_and_follow_after_the_error(editor, ro
 
 def test_removed_purchase_stays_removed(editor, row, proposal_url):
     cables_cost = [name for name in form_data(editor.get(proposal_url)) if name.startswith("cost-")]
-    sent = form_data(mark_up_server(editor, proposal_url, **{cables_cost[-1]: "100"}))
+    sent = form_data(mark_up_server(editor, proposal_url, follow=True, **{cables_cost[-1]: "100"}))
     assert offer_of(row).prices[-1].supplies
 
     page = editor.post(proposal_url, sent | {"prices-0-gone": "on"}, follow=True)
@@ -167,7 +170,7 @@ def test_removed_purchase_stays_removed(editor, row, proposal_url):
 
 
 def test_page_from_before_the_costs_does_not_clear_them(editor, proposal_url):
-    sent = form_data(mark_up_server(editor, proposal_url))
+    sent = form_data(mark_up_server(editor, proposal_url, follow=True))
     prefixes = ("cost-", "markup-", "shown_costs")
     older = {name: value for name, value in sent.items() if not name.startswith(prefixes)}
     before = CostSheet.objects.get().values
@@ -199,6 +202,7 @@ def texts_in_file(data):
 
 
 @pytest.mark.everyday
+@pytest.mark.usefixtures("print_here")
 def test_costs_are_in_no_document_email_webhook_or_rest_reply(
     editor, row, team, alice, mallory, proposal_url, settings
 ):
@@ -277,7 +281,9 @@ def test_costs_are_not_in_the_client_archive_and_are_erased(
     plan = replace(row.document, client=replace(row.document.client, name="Cedar Freight"))
     save_plan(row=row, plan=plan, version=row.version, by=alice)
     editor = sign_in(alice)
-    editor.post(proposal_url, form_data(priced(editor, proposal_url)) | {"use-costs": ""})
+    page = priced(editor, proposal_url)
+    assert "Your cost" not in page.text
+    editor.post(proposal_url, form_data(page) | {"use-costs": ""})
     mark_up_server(editor, proposal_url, "11,487.31", "13.579")
     client = clients.client_named("Cedar Freight")
 

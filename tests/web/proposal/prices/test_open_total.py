@@ -21,7 +21,15 @@ from planner.services.plans.saving import save_plan
 from planner.web.proposal.price_table import short_day
 from tests.documents.proposal.reading import plain, sheet, word_text
 from tests.support.pages import form_data
-from tests.web.proposal.pricing import blockers, offer_of, price_names, priced, rows_of, totals
+from tests.web.proposal.pricing import (
+    blockers,
+    offer_of,
+    price_names,
+    price_proposal,
+    priced,
+    rows_of,
+    totals,
+)
 
 pytestmark = pytest.mark.django_db
 
@@ -37,11 +45,12 @@ def save_nodes(row, by, number=6, **values):
     row.refresh_from_db()
 
 
+@pytest.mark.usefixtures("print_here")
 def test_incomplete_total_is_flagged_on_page_in_cli_and_in_all_files(
     row, proposal_url, alice, sign_in, tmp_path, capsys, monkeypatch
 ):
     web = sign_in(alice)
-    priced(web, proposal_url)
+    price_proposal(web, proposal_url)
     save_nodes(row, alice, memory_gib=2048)
     monkeypatch.setattr("django.utils.log.configure_logging", lambda *_given: None)
     (tmp_path / "plan.json").write_text(plan_json.dumps(row.document))
@@ -73,7 +82,7 @@ def test_price_of_old_server_configuration_is_used_again_when_plan_reverts_to_it
     row, proposal_url, alice, sign_in
 ):
     web = sign_in(alice)
-    priced(web, proposal_url)
+    price_proposal(web, proposal_url)
     save_nodes(row, alice, number=5, memory_gib=2048)
     page = web.get(proposal_url)
 
@@ -98,7 +107,7 @@ def test_price_of_old_server_configuration_is_used_again_when_plan_reverts_to_it
 
 def test_total_is_recalculated_when_server_count_changes(row, proposal_url, alice, sign_in):
     web = sign_in(alice)
-    priced(web, proposal_url)
+    price_proposal(web, proposal_url)
     save_nodes(row, alice, number=5)
 
     page = web.get(proposal_url)
@@ -122,7 +131,7 @@ def test_project_option_with_different_servers_gets_separate_price_line_without_
     row, proposal_url, alice, sign_in
 ):
     web = sign_in(alice)
-    priced(web, proposal_url)
+    price_proposal(web, proposal_url)
     web.post(reverse("plan-option-add", args=[row.code]))
     copy = PlanRow.objects.exclude(pk=row.pk).get()
     save_nodes(copy, alice, number=5, memory_gib=1024)
@@ -142,7 +151,7 @@ def test_price_from_price_list_is_suggested_and_included_in_total_only_after_sav
     row, proposal_url, alice, bob, sign_in
 ):
     web = sign_in(alice)
-    priced(web, proposal_url)
+    price_proposal(web, proposal_url)
     save_nodes(row, alice, memory_gib=2048)
     details = {"kind": "server", "name": "Dell PowerEdge R660", "cores": 32, "memory_gib": 2048}
     long_ago = timezone.localdate() - timedelta(days=200)
@@ -165,7 +174,7 @@ def test_price_from_price_list_is_suggested_and_included_in_total_only_after_sav
 
 def test_proposal_with_incomplete_total_cannot_be_released(row, proposal_url, alice, sign_in):
     web = sign_in(alice)
-    priced(web, proposal_url)
+    price_proposal(web, proposal_url)
     save_nodes(row, alice, memory_gib=2048)
     releases = web.get(f"{proposal_url}send/")
 
@@ -182,7 +191,7 @@ def test_project_option_missing_work_days_for_a_phase_shows_warning_next_to_its_
 ):
     """It is easy to enter work days for one option and forget them for the other."""
     web = sign_in(alice)
-    priced(web, proposal_url)
+    price_proposal(web, proposal_url)
     web.post(reverse("plan-option-add", args=[row.code]))
     sent = form_data(web.get(proposal_url))
 
@@ -244,7 +253,7 @@ def test_offer_saved_by_earlier_version_follows_node_count_again_after_it_is_edi
     row, proposal_url, alice, sign_in
 ):
     web = sign_in(alice)
-    priced(web, proposal_url)
+    price_proposal(web, proposal_url)
     earlier_version(row, alice)
 
     unchanged = web.post(proposal_url, form_data(web.get(proposal_url)), follow=True)
@@ -261,7 +270,7 @@ def test_manually_entered_quantity_that_differs_from_plan_is_kept_and_makes_tota
     row, proposal_url, alice, sign_in
 ):
     web = sign_in(alice)
-    priced(web, proposal_url)
+    price_proposal(web, proposal_url)
     earlier_version(row, alice, A=8)
 
     page = web.post(

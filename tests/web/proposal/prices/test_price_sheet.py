@@ -32,15 +32,17 @@ def propose(web, team, alice):
     return create
 
 
-def edit(web, row, values):
+def edit(web, row, values, *, follow=False):
     url = reverse("plan-proposal", args=[row.code])
-    return web.post(url, form_data(web.get(url)) | values, follow=True)
+    return web.post(url, form_data(web.get(url)) | values, follow=follow)
 
 
 def price_everything(web, row):
-    fields = form_data(web.get(reverse("plan-proposal", args=[row.code])))
+    url = reverse("plan-proposal", args=[row.code])
+    fields = form_data(web.get(url))
     prices = {name: "1000" for name in fields if name.startswith("price-")}
-    return edit(web, row, prices | {"currency": "USD", "day_rate": "1000", "use-estimates": ""})
+    terms = {"currency": "USD", "day_rate": "1000", "use-estimates": ""}
+    assert web.post(url, fields | prices | terms).status_code == 302
 
 
 @pytest.fixture
@@ -63,7 +65,7 @@ def printed(page):
 
 
 def test_sales_tax_is_suggested_spares_services_and_is_remembered(web, row, propose):
-    page = edit(web, row, {"vat_percent": "7", "tax_on": "goods"})
+    page = edit(web, row, {"vat_percent": "7", "tax_on": "goods"}, follow=True)
 
     preview = text_step(web, row)
     offer = stored(row)
@@ -95,7 +97,8 @@ def test_long_tax_name_is_refused_and_kept(web, row):
 
 
 def test_server_row_and_order_list_say_where_the_adapters_are_priced(web, row):
-    server = edit(web, row, {}).context["table"].groups[0].rows[0]
+    page = web.get(reverse("plan-proposal", args=[row.code]))
+    server = page.context["table"].groups[0].rows[0]
     (adapters,) = (line for line in bill_of_materials(row.document) if "adapter" in line.item)
 
     assert "network ports" in server.includes
@@ -106,7 +109,8 @@ def test_cable_price_stays_editable_and_is_remembered(web, row, propose):
     def cable_prices(row):
         return [line.unit_price_cents for line in stored(row).prices if line.supplies == "cables"]
 
-    assert form_data(edit(web, row, {"purchase-cables": "40"}))["purchase-cables"] == ["40"]
+    page = edit(web, row, {"purchase-cables": "40"}, follow=True)
+    assert form_data(page)["purchase-cables"] == ["40"]
     edit(web, row, {"purchase-cables": "45"})
     later = propose()
     assert cable_prices(row) == cable_prices(later) == [4500]
@@ -117,7 +121,8 @@ def test_cable_price_stays_editable_and_is_remembered(web, row, propose):
 
 
 def test_night_rate_below_the_day_rate_is_questioned_and_not_inherited(web, row, propose):
-    prices, send = edit(web, row, {"after_hours_rate": "1.5"}), edit(web, row, {"then": "send"})
+    prices = edit(web, row, {"after_hours_rate": "1.5"}, follow=True)
+    send = edit(web, row, {"then": "send"}, follow=True)
 
     for points in (prices.context["notices"], send.context["mismatches"]):
         assert any(point.url.endswith("#id_after_hours_rate") for point in points)
@@ -128,7 +133,7 @@ def test_inherited_rates_are_cleared_together(web, row, propose):
     edit(web, row, {"after_hours_rate": "1500"})
     later = propose()
 
-    page = edit(web, later, {"currency": "EUR"})
+    page = edit(web, later, {"currency": "EUR"}, follow=True)
 
     assert (stored(later).day_rate_cents, stored(later).after_hours_rate_cents) == (None, None)
     assert "not converted" not in page.text
@@ -144,7 +149,7 @@ def test_amounts_and_periods_are_read_as_people_write_them(web, row):
 @pytest.mark.parametrize("keeps_opening", [True, False])
 def test_outdated_opening_gives_way_until_it_is_reviewed(web, row, alice, keeps_opening):
     opening = "We offer you three fine servers."
-    assert opening in printed(edit(web, row, {"opening": opening, "then": "text"}))
+    assert opening in printed(edit(web, row, {"opening": opening, "then": "text"}, follow=True))
     save(row, alice, lambda plan: change_answers(plan, answers_of(plan).given(nodes=4)))
 
     price_everything(web, row)
@@ -157,7 +162,7 @@ def test_outdated_opening_gives_way_until_it_is_reviewed(web, row, alice, keeps_
     decision = {} if keeps_opening else {"use-suggestion": ""}
     web.post(hurdle.url, form_data(web.get(hurdle.url, {"passage": entry.key})) | decision)
 
-    assert (opening in printed(edit(web, row, {"then": "text"}))) == keeps_opening
+    assert (opening in printed(edit(web, row, {"then": "text"}, follow=True))) == keeps_opening
     assert draft_of(reloaded(row), alice).is_final
     assert stored(row).edits is None
 
@@ -179,6 +184,6 @@ def test_few_cables_in_a_custom_line_are_compared_with_the_order(web, row):
     line = {"name": "Patch cable", "cents": "5", "quantity_A": "2", "group": "hardware"}
     cells = {f"prices-0-{name}": text for name, text in line.items()}
 
-    page = edit(web, row, cells | {"prices-total": "1"})
+    page = edit(web, row, cells | {"prices-total": "1"}, follow=True)
 
     assert any("Patch cable" in notice.text for notice in page.context["notices"])

@@ -17,7 +17,7 @@ from tests.documents.proposal.reading import Html
 from tests.support.pages import form_data, texts
 from tests.support.projects import accept, release
 from tests.web.proposal.prices.costs import QUOTE, import_quote, review
-from tests.web.proposal.pricing import offer_of, priced
+from tests.web.proposal.pricing import offer_of, price_proposal
 
 pytestmark = pytest.mark.django_db
 
@@ -26,7 +26,7 @@ pytestmark = pytest.mark.django_db
 def web(sign_in, alice, row, proposal_url):
     """A signed-in client whose proposal has typed prices, except for its six servers."""
     client = sign_in(alice)
-    priced(client, proposal_url)
+    price_proposal(client, proposal_url)
     stored, offer = current_offer(row), offer_of(row)
     lines = (replace(offer.prices[0], unit_price_cents=None), *offer.prices[1:])
     save_offer(stored=stored, offer=replace(offer, prices=lines), version=stored.version, by=alice)

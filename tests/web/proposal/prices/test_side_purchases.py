@@ -27,19 +27,21 @@ def save(web, row, alice, proposal_url):
     offer = offer_for({"A": row.document}, options=options_of(row))
     prices = tuple(line for line in offer.prices if line.piece)
     create_offer(row=row, offer=replace(offer, prices=prices), by=alice)
-    return lambda values: web.post(
-        proposal_url, form_data(web.get(proposal_url)) | values, follow=True
-    )
+
+    def save(values, *, follow=False):
+        return web.post(proposal_url, form_data(web.get(proposal_url)) | values, follow=follow)
+
+    return save
 
 
 def test_purchase_is_excluded_until_it_is_priced_and_can_then_be_renamed(save, row):
-    page = save(TO_PREVIEW)
+    page = save(TO_PREVIEW, follow=True)
     before = total(read_offer(current_offer(row)), "A")
     assert EXCLUDED in page.text
     assert page.context["table"].open_prices == []
 
     save({"purchase-cables": "25"})
-    page = save({"prices-0-name": "Patch leads"} | TO_PREVIEW)
+    page = save({"prices-0-name": "Patch leads"} | TO_PREVIEW, follow=True)
 
     offer = read_offer(current_offer(row))
     (line,) = (line for line in offer.prices if line.name == "Patch leads")
@@ -85,8 +87,8 @@ def test_custom_line_ends_the_exclusion_that_it_covers(save):
     save({"purchase-cables": "25"})
 
     unrelated = {"prices-0-name": "Patch leads", "prices-0-supplies": ""}
-    assert EXCLUDED in save(unrelated | TO_PREVIEW).text
-    assert EXCLUDED not in save({"prices-0-supplies": "cables"} | TO_PREVIEW).text
+    assert EXCLUDED in save(unrelated | TO_PREVIEW, follow=True).text
+    assert EXCLUDED not in save({"prices-0-supplies": "cables"} | TO_PREVIEW, follow=True).text
 
 
 @pytest.mark.parametrize("price", ["a lot", "25 CHF"])
@@ -98,7 +100,7 @@ def test_invalid_price_is_reported_and_kept(save, price):
 
 
 def test_unsaved_price_stays_in_its_row(web, save, row):
-    data = form_data(save({})) | {"purchase-cables": "0"}
+    data = form_data(save({}, follow=True)) | {"purchase-cables": "0"}
 
     table = web.post(reverse("plan-proposal-preview", args=[row.code]), data).context["table"]
 

@@ -29,9 +29,9 @@ BOTH = {
 }
 
 
-def enter(web, url, values):
+def enter(web, url, values, *, follow=False):
     page = web.post(f"{url}new/", follow=True)
-    return web.post(url, form_data(page) | values, follow=True)
+    return web.post(url, form_data(page) | values, follow=follow)
 
 
 def taxes_of(offer):
@@ -59,7 +59,7 @@ def shows_second_tax(response):
     ],
 )
 def test_only_four_provinces_are_shown_a_second_tax(web, row, team, proposal_url, country, names):
-    page = enter(web, proposal_url, {"country": country})
+    page = enter(web, proposal_url, {"country": country}, follow=True)
 
     assert [name for name, _, _ in taxes_of(offer_of(row))] == names
     assert next_taxes(row) == taxes_of(offer_of(row))
@@ -68,7 +68,7 @@ def test_only_four_provinces_are_shown_a_second_tax(web, row, team, proposal_url
 
 
 def test_second_tax_reaches_the_next_proposal(web, row, proposal_url):
-    page = enter(web, proposal_url, BOTH | {"currency": "CAD"})
+    page = enter(web, proposal_url, BOTH | {"currency": "CAD"}, follow=True)
 
     assert shows_second_tax(page)
     assert next_taxes(row) == taxes_of(offer_of(row)) == [("GST", 5, False), ("PST", 7, True)]
@@ -87,7 +87,7 @@ def test_stored_combined_rate_stays_one_tax(web, row, team, proposal_url):
     combined = {"tax_name": "GST and PST", "vat_percent": 12}
     CompanyDetails.objects.create(team=team, country="CA-BC", currency="CAD", **combined)
 
-    assert shows_second_tax(enter(web, proposal_url, {}))
+    assert shows_second_tax(enter(web, proposal_url, {}, follow=True))
     assert taxes_of(offer_of(row)) == [("GST and PST", 12, False)]
     enter(web, proposal_url, BOTH)
     assert next_taxes(row) == [("GST and PST", 12, False)]
