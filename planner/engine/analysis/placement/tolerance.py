@@ -134,9 +134,8 @@ def _available_vcpus(plan: Plan, failed_nodes: tuple[int, ...]) -> int:
 def _tied_vms_by_node(plan: Plan) -> dict[int, list[VmKind]]:
     """Map each node index to the kinds of the VMs that can never leave that node."""
     numbers = {node.name: index for index, node in enumerate(plan.nodes)}
-    hosts = place_all_with_growth(plan).hosts
     kinds: defaultdict[int, list[VmKind]] = defaultdict(list)
     for name, vm in vm_instances(plan).items():
-        if vm.tied and name in hosts:
-            kinds[numbers[hosts[name]]].append(vm.kind)
+        if vm.tied and (host := place_all_with_growth(plan).hosts.get(name)):
+            kinds[numbers[host]].append(vm.kind)
     return kinds

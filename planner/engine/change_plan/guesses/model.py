@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
 from planner.engine.change_plan.guesses.situation import Situation, WorkKind
-from planner.engine.core.editing.assumptions import is_assumed
+from planner.engine.core.editing.assumptions import assumed_fields, is_assumed
 from planner.engine.core.paths import Names, parts_at
 from planner.engine.core.plan import Plan
 from planner.engine.core.structure import UNSET
@@ -42,6 +42,8 @@ class Fact:
     def open_places(self, today: Plan) -> list[Names]:
         places = []
         for pattern in self.paths:
+            if not (self.is_open_if_unset or pattern in assumed_fields(today)):
+                continue  # This spares a visit to every VM.
             for names, value in parts_at(today, pattern):
                 is_open = self.is_open_if_unset if value in UNSET else is_assumed(today, *names)
                 if is_open:

@@ -26,7 +26,7 @@ def may_be_vcenter(name: str, guest_os: str | None) -> bool:
 def has_appliance_name(name: str) -> bool:
     """Accept SAP-SRM01 and PRODVCSA01, but not DNSX01."""
     match = _product_in(name)
-    return bool(match and VCENTER.match(match[0])) or _has_product_word(name)
+    return match is not None and (bool(VCENTER.match(match[0])) or _has_product_word(name))
 
 
 def _has_product_word(name: str) -> bool:
@@ -35,7 +35,8 @@ def _has_product_word(name: str) -> bool:
 
 
 def _product_in(name: str) -> re.Match[str] | None:
-    return None if BACKUP.search(name) else VMWARE_OWN.search(name)
+    match = VMWARE_OWN.search(name)
+    return match if match and not BACKUP.search(name) else None
 
 
 def _is_photon(guest_os: str | None) -> bool:
