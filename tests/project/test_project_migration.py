@@ -1,5 +1,6 @@
 """Tests the migrations that move what all options share from the first plan to a ``Project``."""
 
+import json
 import re
 from dataclasses import replace
 from io import BytesIO
@@ -32,9 +33,14 @@ CLIENT = Client(name="Contoso")
 WRITTEN_BY_UPGRADE = re.compile(r"records/(order|convertedmove)\.")
 
 
-def without_project_id(content):
-    """Drop the ID of an offer's project, because migrating forward creates the projects anew."""
-    return re.sub(rb'"project_id": \d+', b"", content)
+def comparable(name, content):
+    """Ignore the order of JSON keys, which a restore sorts, and the ID of an offer's project.
+
+    Migrating forward creates the projects anew.
+    """
+    if not name.endswith(".json"):
+        return content
+    return json.loads(re.sub(rb'"project_id": \d+', b'"project_id": 0', content))
 
 
 def stored_data(team, member, guest):
@@ -55,7 +61,7 @@ def stored_data(team, member, guest):
         "recycle bin": set(PlanRow.objects.in_bin(member, Action.READ)),
         "releases": list(Release.objects.values()),
         "audit log": list(Event.objects.values()),
-        "archive": {name: without_project_id(archive.read(name)) for name in names},
+        "archive": {name: comparable(name, archive.read(name)) for name in names},
     }
 
 
