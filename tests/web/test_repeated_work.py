@@ -126,7 +126,7 @@ def test_stage_needs_no_step_after_a_new_cluster_name(web, sold, route):
 
 def test_new_title_plans_no_wave_of_kept_hosts_or_of_a_replacement():
     for plan in (three_esxi_hosts(), with_new_array()):
-        change_plan(plan)
+        change_plan(replace(plan))  # Another test may have left its tasks on the plan itself.
 
         counts = calls(
             partial(change_plan, replace(plan, title="New")), find_order, migration_waves
