@@ -29,8 +29,8 @@ from planner.engine.importers.build_workbook.upload import (
 from planner.engine.schema import Cable
 from tests.designs import DESIGNS
 from tests.designs.windows_2022 import switchless_2022
-from tests.importers.in_process import without_subprocess
 from tests.support.builders import a_nic, a_node, a_plan, an_hba, example
+from tests.support.in_process import without_subprocess
 
 pytestmark = pytest.mark.slow
 

@@ -11,7 +11,7 @@ from planner.engine import sandbox
 from planner.engine.core.branding import LOGO_MAX_BYTES
 from planner.engine.importers import logo
 from planner.engine.importers.logo import NotALogoError, logo_from_image
-from tests.importers.in_process import without_subprocess
+from tests.support.in_process import without_subprocess
 
 pytestmark = pytest.mark.slow
 

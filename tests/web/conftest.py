@@ -4,18 +4,12 @@ import pytest
 from django.core.cache import cache
 from django.db import transaction
 
-from planner.engine import sandbox
 from planner.engine.importers.build_workbook import upload
 from planner.engine.validation import draft_plan
 from planner.engine.validation.report_files import reader
 from planner.models import Membership, Team, User
 from tests.conftest import PASSWORD
-
-UPLOAD_READERS = {
-    upload.__name__: upload.sheets_as_json,
-    reader.__name__: reader.report_as_json,
-    draft_plan.__name__: draft_plan.draft_as_json,
-}
+from tests.support.in_process import skip_proposal_pdf, without_subprocess
 
 
 @pytest.fixture(scope="module")
@@ -39,9 +33,7 @@ def module_team(django_db_setup, django_db_blocker):
 def module_stub_proposal_pdf():
     """Like ``stub_proposal_pdf``, for a module fixture that publishes a proposal."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("planner.services.background.worker.print_next_answer", lambda: False)
-        patch.setattr("planner.services.releases.sign_pdf", lambda pdf, release: pdf)
-        patch.setattr("planner.services.offers.drafts.Draft.file", lambda *_: b"%PDF")
+        skip_proposal_pdf(patch)
         yield
 
 
@@ -62,16 +54,7 @@ def team(request, alice):
 
 
 @pytest.fixture
-def uploads_read_here(monkeypatch):
+def uploads_read_here():
     """Read build workbooks and validation reports in-process, to save starting a subprocess."""
-    run = sandbox.run
-
-    def read(module, request, limits):
-        if module not in UPLOAD_READERS:
-            return run(module, request, limits)
-        try:
-            return UPLOAD_READERS[module](request)
-        except sandbox.Refusal as refusal:
-            raise sandbox.RefusedError(str(refusal)) from None
-
-    monkeypatch.setattr(sandbox, "run", read)
+    with without_subprocess(upload.sheets_as_json, reader.report_as_json, draft_plan.draft_as_json):
+        yield

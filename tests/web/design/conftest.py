@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 from django.urls import reverse
 
-from planner.engine import sandbox
 from planner.engine.core.editing.assumptions import confirm_edited
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.importers.vms import reader
 from planner.services.plans.saving import create_plan
 from planner.services.releases import release_plan
+from tests.support.in_process import without_subprocess
 from tests.web.design.pages import visit
 
 
@@ -55,19 +55,10 @@ def edited(publish):
 
 
 @pytest.fixture
-def vm_lists_here(monkeypatch):
+def vm_lists_here():
     """Read VM lists in-process, because starting a subprocess takes longer than reading them."""
-    run = sandbox.run
-
-    def answered(module, request, limits):
-        if module != reader.__name__:
-            return run(module, request, limits)
-        try:
-            return reader.inventory_as_json(request)
-        except sandbox.Refusal as refusal:
-            raise sandbox.RefusedError(str(refusal)) from None
-
-    monkeypatch.setattr(sandbox, "run", answered)
+    with without_subprocess(reader.inventory_as_json):
+        yield
 
 
 @pytest.fixture

@@ -8,7 +8,6 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
-from planner.engine import sandbox
 from planner.engine.importers.plan_pdf import MAX_BYTES
 from planner.engine.importers.released_pdf import digest_pages
 from planner.services.documents import verification
@@ -17,6 +16,7 @@ from planner.services.plans.saving import create_plan, delete_plans, save_plan
 from planner.services.plans.stored_plan import snapshot
 from planner.services.releases import withdraw_release
 from tests.support.builders import example
+from tests.support.in_process import without_subprocess
 from tests.support.pages import markup
 from tests.web.links.client_pages import attach, changed, issued
 
@@ -41,9 +41,10 @@ def told(client):
 
 
 @pytest.fixture
-def read_here(monkeypatch):
+def read_here():
     """Read a well-formed upload in-process, because each subprocess first loads its libraries."""
-    monkeypatch.setattr(sandbox, "run", lambda module, data, limits: digest_pages(data))
+    with without_subprocess(digest_pages):
+        yield
 
 
 def test_anonymous_visitor_can_verify_genuine_pdf(row, alice, told):
