@@ -63,7 +63,7 @@ DESIGN_PAGES = {
     *WIZARD,
     *WORKLOAD,
     *("plan-capacity", "plan-failures", "plan-diagram-svg", "plan-diagrams-drawio"),
-} - {"plan-workload"}  # stands for the header, comments and notices that these pages share
+} - {"plan-workload"}  # It is always read, to cover the header and notices that they share.
 LAN = a_network("LAN", "management", vlan=10, subnet="10.0.0.0/24")
 ACCEPTED = AcceptedFinding(rule="host.antivirus", subject="host", reason="As Waldkauz said", by="J")
 GLOBEX = Client(name="Globex", contact="Hank", reference="G-1")
@@ -143,12 +143,12 @@ def plan_url(name, row, *more, **query):
 
 
 def all_that_a_guest_reads(row, *, with_design=True):
-    """Yield ``(URL, text)`` for every page and API response that a guest of the plan can read.
+    """Yield the URL and the lowercase text of every page and API response that a guest can read.
 
     The guest is a new user who is given editor access to the plan ``row``. ``with_design`` says
     whether to read the pages that only present the current design, which the plan's JSON holds too.
     """
-    guest = User.objects.create_user("hank@globex.example", PASSWORD, name="Hank")
+    guest = User.objects.create_user("hank@example.org", PASSWORD, name="Hank")
     Guest.objects.create(plan=row, user=guest, role="editor")
     web = Web()
     web.force_login(guest)
