@@ -11,15 +11,15 @@ from itertools import product
 import pytest
 from django.test import override_settings
 
-from planner.models import Role
 from planner.web.http.request_log import LineFormatter, NoSecrets, access_log
 from tests.support import world
 from tests.support.api_doors import api_answers, api_refusals
-from tests.support.generated import EXHAUSTIVE, select_cases
+from tests.support.generated import select_cases
 from tests.support.marks import SETTINGS, marked, text_of
 from tests.support.policy import DOORS, READS
 
 pytestmark = [pytest.mark.django_db, pytest.mark.everyday]
+OWNERSHIPS = ("own", "same team", "other team")
 SLOW = pytest.mark.very_slow
 ALWAYS = {"owner", "guest viewer", "member of another team"}
 # These members read no more than an owner and no less than a viewer.
@@ -50,13 +50,6 @@ def log():
     logging.getLogger().removeHandler(handler)
 
 
-def ownerships_of(actor):
-    """Return whose plans to request. An owner reads a colleague's plan just like their own."""
-    if actor.role == Role.OWNER and not EXHAUSTIVE:
-        return ("own", "other team")
-    return ("own", "same team", "other team")
-
-
 def behind_doors(there, actor):
     """Yield ``(label, response)`` for each web request through which data could leak.
 
@@ -64,7 +57,7 @@ def behind_doors(there, actor):
     are a GET of each route in ``DOORS``, searches for the marker words that were planted in the
     test data, and one invalid POST.
     """
-    doors = product(DOORS, ownerships_of(actor))
+    doors = product(DOORS, OWNERSHIPS)
     labels = {there.address(name, actor, whose): f"{name}, {whose}" for name, whose in doors}
     for url, label in labels.items():
         yield label, there.ask(actor, "GET", url)
@@ -84,7 +77,7 @@ def by_program(there, actor):
     if actor.name not in there.users:
         return
     user = there.users[actor.name]
-    plans = [there.plan(actor, each) for each in ownerships_of(actor)]
+    plans = [there.plan(actor, each) for each in OWNERSHIPS]
     queries = [each[0][:5] for each in there.marks.values()]
     with world.undone():
         yield from api_answers(user, plans, queries=queries)

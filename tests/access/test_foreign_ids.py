@@ -152,23 +152,26 @@ def try_ids(there, url, names, ids, *, tries_all=False):
     """
     numbers = [each for each in ids if each.isdigit()]
     codes = [each for each in ids if not each.isdigit()]
-    sends_value = partial(reaches_database, there, url, names)
-    if len(numbers) > 1 and not (tries_all or sends_value(UNUSED_NUMBER)):
+    request = partial(request_without_leak, there, url, names)
+    if len(numbers) > 1 and not (tries_all or request(UNUSED_NUMBER)):
         numbers = [id_of(Team, there.theirs)]
     for number in numbers:
-        sends_value(number)
+        request(number)
     if not codes:
         return numbers
     plan_code = id_of(PlanRow, there.theirs)
-    if not (sends_value(plan_code) or tries_all):
+    if not (request(plan_code) or tries_all):
         return [*numbers, plan_code]
     for code in set(codes) - {plan_code}:
-        sends_value(code)
+        request(code)
     return numbers + codes
 
 
-def reaches_database(there, url, names, value):
-    """Request a page with ``value`` in these parameters, and fail if it shows the other team."""
+def request_without_leak(there, url, names, value):
+    """Request a page with ``value`` in these parameters, and fail if it shows the other team.
+
+    Return whether the value reached the database.
+    """
     sent = []
 
     def watch(execute, sql, parameters, *rest):

@@ -185,7 +185,7 @@ def test_options_share_the_answers_and_order_their_own_purchases(team, alice, se
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(31, 31 + SEED_COUNT))
+@pytest.mark.parametrize("seed", range(30, 30 + SEED_COUNT))
 def test_orders_of_several_clusters_add_up_to_the_proposal(team, alice, seed):
     chance = random.Random(seed)  # noqa: S311 - no secret
     other = second_cluster(team, alice, mixed(design(JOBS[seed % 2]), chance))

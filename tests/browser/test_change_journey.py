@@ -60,6 +60,7 @@ def enter_prices(page):
     return " ".join(page.locator(".prices tr:has(.unit-price input)").all_inner_texts()).lower()
 
 
+# test_client_cluster.py enters the same cluster with JavaScript.
 @pytest.mark.parametrize(
     "page", select_cases(["script", "no script"], exhaustive_only=["script"]), indirect=True
 )

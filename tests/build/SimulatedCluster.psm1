@@ -52,7 +52,7 @@ function Publish-StandIn([hashtable] $Commands) {
     $script:Published = foreach ($name in $StandIns.Keys) { if ($Commands.Contains($name)) { $name } }
 }
 $Published = @()
-# Kept as blocks, the functions for each set of commands are compiled once.
+# Each set of commands is compiled only once.
 $Definitions = @{}
 
 function New-Definition([hashtable] $Commands) {

@@ -14,7 +14,7 @@ from planner.engine.core.editing.value_changes import changes
 from planner.engine.designer.answering import answers_of, change_answers
 from planner.engine.designer.quick_start import quick_start
 from planner.engine.rules import check
-from tests.support.clusters import any_cluster, for_any_cluster, seeded
+from tests.support.clusters import any_answers, any_cluster, for_any_cluster, seeded
 
 TYPED_PER_CLUSTER = 4
 PARTS_OF_SERVERS = ("drives", "drive_media", "hba_ports", "hba_cards")
@@ -102,7 +102,7 @@ def test_whole_numbers_give_the_same_findings_as_decimal_ones(seed):
 @pytest.mark.very_slow
 def test_design_does_not_depend_on_what_the_process_designed_before():
     seeds = range(30)
-    here = {str(seed): plan_json.dumps(any_cluster(seed)) for seed in seeds}
+    here = {str(seed): plan_json.dumps(quick_start(any_answers(seed))) for seed in seeds}
 
     command = [sys.executable, "-c", DESIGN_IN_ORDER, *map(str, reversed(seeds))]
     in_new_process = subprocess.check_output(command, cwd=Path(__file__).parents[2])

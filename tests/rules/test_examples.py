@@ -87,7 +87,6 @@ def test_rule_accepts_passing_example_and_flags_failing_one_with_its_documented_
     assert wrong_examples(module, wrong) == {}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("module", MODULES)
 def test_rule_accepts_passing_example_and_flags_failing_one_in_earlier_windows_versions(module):
     def wrong(rule, example):

@@ -67,7 +67,7 @@ def web(alice):
 
 @pytest.fixture
 def drafted(team, alice, request):
-    """A priced migration with two options, which no other test has calculated anything for."""
+    """A priced migration with two options, which no other test has checked or priced."""
     plan = replace(quick_start(MIGRATION), notes=request.node.name)
     row = create_plan(team=team, plan=plan, by=alice)
     second = change_answers(plan, answers_of(plan).given(storage="fibre_channel"))
@@ -90,7 +90,8 @@ def rename_cluster(order):
 
 
 def add_own_step(row, user):
-    step = OwnStep(name="label", title="Label the rack", after="check-certifications")
+    """The title is unique, so that no other test has written the plan's steps."""
+    step = OwnStep(name="label", title=f"Label rack {row.code}", after="check-certifications")
     save(row, user, lambda plan: replace(plan, work=replace(plan.work, steps=(step,))))
 
 
@@ -198,7 +199,10 @@ def test_price_workbook_simulates_no_maintenance(web, drafted):
 def test_counting_the_steps_writes_no_script_data_for_the_vms(web, sold, alice):
     add_own_step(sold, alice)
 
-    assert calls(lambda: open_page(web, "plan-findings", sold), vm_groups) == [0]
+    steps, script_data = calls(lambda: open_page(web, "plan-findings", sold), once, vm_groups)
+
+    assert steps > 0
+    assert script_data == 0
 
 
 def test_large_workload_tries_only_the_tightest_pairs_that_do_not_fit(monkeypatch):

@@ -62,9 +62,9 @@ def test_node_failure_tolerance_matches_solver_that_tries_every_set_of_failed_no
 
 
 def test_placement_agrees_with_exact_solver():
-    check(range(40))
+    check(range(200))
 
 
 @pytest.mark.very_slow
 def test_placement_agrees_with_exact_solver_on_many_plans():
-    check(range(40, 40 + count_cases(2160, sample=160)))
+    check(range(1000, 1000 + count_cases(2000)))

@@ -19,7 +19,6 @@ from planner.engine.core.paths import change_part
 from planner.engine.designer.stages.vms import vm_row
 from planner.services.plans.saving import create_plan, save_with_others
 from tests.second_week.action_counts import PROPERTY
-from tests.support.generated import select_cases
 from tests.support.progress import open_progress
 from tests.support.projects import reloaded, save
 from tests.support.waves import (
@@ -33,8 +32,7 @@ from tests.support.waves import (
 )
 
 SEQUENCES = int(os.environ.get("TEST_MIGRATIONS", "6"))
-LATER_SEEDS = select_cases(range(1, SEQUENCES), exhaustive_only=(3, 4))
-SEEDS = [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in LATER_SEEDS)]
+SEEDS = [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, SEQUENCES))]
 NAMES = [f"App{letter}" for letter in "ABCDEFGHIJKLMNOP"]
 
 

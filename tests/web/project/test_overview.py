@@ -218,6 +218,7 @@ def test_next_step_of_incomplete_plan_leads_to_first_open_wizard_step(hub, memor
         (False, "iscsi-2node-2025", "reviewer"),
         (True, "half-done-2019", "viewer"),
         (True, "broken-everything", "reviewer"),
+        (True, "iscsi-2node-2025", "viewer"),
     ],
 )
 def test_read_only_user_gets_build_plan_button_and_no_delete_link(

@@ -99,7 +99,7 @@ def test_saving_every_page_unchanged_changes_nothing(web, stored, name):
 
 
 @pytest.mark.parametrize("name", sorted(SIMILAR))
-def test_every_section_page_renders_for_every_example_plan(web, stored, name):
+def test_every_section_page_renders_for_examples_that_are_not_saved(web, stored, name):
     """The test that saves every page renders those of the other examples."""
     row = stored(name)
 

@@ -18,7 +18,7 @@ from tests.services.started_work import on
 from tests.support.details import ANSWERS, MODELS, enter, option_b, single
 from tests.support.generated import count_cases
 from tests.support.pages import form_data, texts
-from tests.support.projects import reloaded, save
+from tests.support.projects import save
 from tests.web.design.pages import browser_of
 from tests.web.proposal.prices.costs import (
     import_quote,
@@ -38,23 +38,15 @@ class Prices:
     def __init__(self, web, row):
         self.web, self.url = web, reverse("plan-proposal", args=[row.code])
         self.licenses_cents = 50_000
-        self.row, self._opened = row, None
         web.post(self.url)
         self.save(currency="EUR", **{"use-costs": ""})
 
     @property
     def page(self):
-        """The page is opened again only after a save, or if its plan, offer or costs differ."""
-        row = reloaded(self.row)
-        costs = list(CostSheet.objects.values_list("values", flat=True))
-        state = (self.web, row.version, current_offer(row.proposal_plan).version, costs)
-        if self._opened is None or self._opened[0] != state:
-            self._opened = state, self.web.get(self.url)
-        return self._opened[1]
+        return self.web.get(self.url)
 
     def save(self, **typed):
         assert self.web.post(self.url, form_data(self.page) | typed).status_code == 302
-        self._opened = None
 
     def store_lines(self):
         """Change the price of the licenses, because a save without changes stores no line."""
