@@ -104,17 +104,27 @@ def failure_matrix(plan: Plan) -> FailureMatrix:
     """Simulate all single and double failures. The matrix is empty if the plan has no nodes."""
     if not plan.nodes:
         return FailureMatrix((), ())
-    simulator = Simulator(plan)
-    singles = simulator.single_failures()
-    single_rows = tuple(_rows(plan, singles))
+    simulator, singles = _simulate_singles(plan)
     pair_rows = _rows(plan, simulator.double_failures(singles))
     return FailureMatrix(
-        singles=single_rows,
+        singles=single_rows(plan),
         pairs=tuple(sorted(pair_rows, key=lambda row: -RANKS[row.loss.effect])),
         prerequisites=tuple(
             f"{prerequisite.text}." for prerequisite in failure_prerequisites(plan)
         ),
     )
+
+
+@once_per_plan
+def single_rows(plan: Plan) -> tuple[FailureRow, ...]:
+    """Return the matrix's ``singles``, without taking the time to simulate its pairs."""
+    return tuple(_rows(plan, _simulate_singles(plan)[1])) if plan.nodes else ()
+
+
+@once_per_plan
+def _simulate_singles(plan: Plan) -> tuple[Simulator, Sequence[FailureCase]]:
+    simulator = Simulator(plan)
+    return simulator, simulator.single_failures()
 
 
 def _rows(plan: Plan, cases: Iterable[FailureCase]) -> Iterator[FailureRow]:

@@ -9,7 +9,7 @@ from planner.engine.analysis.failures.connection_failures import (
     has_redundant_heartbeat,
 )
 from planner.engine.analysis.failures.effects import FAILOVER, RANKS
-from planner.engine.analysis.failures.matrix import failure_matrix
+from planner.engine.analysis.failures.matrix import single_rows
 from planner.engine.analysis.placement.site_loss import worst_site_loss
 from planner.engine.core.dates.lifecycle import SUPPORT
 from planner.engine.core.editing.assumptions import assumed_fields, is_assumed
@@ -226,7 +226,7 @@ def of_whole_plan(report: Report) -> Iterator[str]:
         return
     tested_kinds = set()
     critical_kinds = set()
-    for failure in failure_matrix(report.plan).singles:
+    for failure in single_rows(report.plan):
         kind = failure.parts[0].kind
         tested_kinds.add(kind)
         if RANKS[failure.loss.effect] > RANKS[FAILOVER]:

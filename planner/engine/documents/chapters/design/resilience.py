@@ -5,6 +5,7 @@ import math
 from planner.engine.analysis.capacity.nodes_down import loses_pool_volumes
 from planner.engine.analysis.failures import Component, FailureRow, failure_matrix, simulate_failure
 from planner.engine.analysis.failures.effects import DEGRADED, OUTAGE, RANKS, UNKNOWN, UNNOTICED
+from planner.engine.analysis.failures.matrix import single_rows
 from planner.engine.analysis.placement.tolerance import Tolerance, placement_tolerance
 from planner.engine.core.caching import once_per_plan
 from planner.engine.core.plan import Plan
@@ -45,7 +46,7 @@ def describe_growth(plan: Plan) -> str:
 
 def single_failures(plan: Plan, *kinds: str) -> list[FailureRow]:
     """Return the failure matrix rows for one failed component of these kinds, such as "nic"."""
-    return [row for row in failure_matrix(plan).singles if row.parts[0].kind in kinds]
+    return [row for row in single_rows(plan) if row.parts[0].kind in kinds]
 
 
 def worst_impact(plan: Plan, *kinds: str) -> str | None:

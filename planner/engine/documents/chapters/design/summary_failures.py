@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from planner.engine.analysis.failures import FailureResult, FailureRow, failure_matrix
+from planner.engine.analysis.failures import FailureResult, FailureRow
 from planner.engine.analysis.failures.current_faults import already_down, assumed_repairs
 from planner.engine.analysis.failures.effects import (
     DEGRADED,
@@ -12,6 +12,7 @@ from planner.engine.analysis.failures.effects import (
     Symptom,
     user_harm,
 )
+from planner.engine.analysis.failures.matrix import single_rows
 from planner.engine.analysis.failures.row_titles import KINDS
 from planner.engine.core.grouping import by_key
 from planner.engine.core.hardware.rooms import rooms_of
@@ -50,7 +51,7 @@ SYMPTOMS = {
 def worst_failures(plan: Plan) -> dict[str, FailureResult]:
     """Map each kind of part to its worst failure, starting with the worst of all."""
     losses: dict[str, FailureResult] = {}
-    for row in sorted(failure_matrix(plan).singles, key=_worst_first):
+    for row in sorted(single_rows(plan), key=_worst_first):
         losses.setdefault(row.parts[0].kind, row.loss)
     return losses
 

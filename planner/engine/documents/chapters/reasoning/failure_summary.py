@@ -27,6 +27,7 @@ from planner.engine.analysis.failures.effects import (
     Outage,
     Symptom,
 )
+from planner.engine.analysis.failures.matrix import single_rows
 from planner.engine.analysis.failures.open_values import OpenValue, with_automatic_failover
 from planner.engine.analysis.failures.replicas import may_fail_over
 from planner.engine.analysis.failures.row_titles import KINDS, SPELLED
@@ -102,7 +103,7 @@ def failure_table(plan: Plan) -> Table:
 
 def failure_details(plan: Plan) -> tuple[Table, ...]:
     """Return every single failure if some need more explanation than the summary gives."""
-    rows = () if withholds_failure_table(plan) else failure_matrix(plan).singles
+    rows = () if withholds_failure_table(plan) else single_rows(plan)
     for row in rows:
         is_expected = row.loss.label == OUTAGE and is_usual_limit(plan, row.parts[0].kind)
         if row.loss.label not in (UNNOTICED, FAILOVER) and not is_expected:
@@ -112,7 +113,7 @@ def failure_details(plan: Plan) -> tuple[Table, ...]:
 
 def failure_caveats(plan: Plan) -> str:
     notes: list[str] = []
-    if any(row.loss.restarted for row in failure_matrix(plan).singles):
+    if any(row.loss.restarted for row in single_rows(plan)):
         if manual_start := manual_start_sentence(plan):
             notes.append(manual_start)
         if _must_make_room(plan):
@@ -184,7 +185,7 @@ def _harmless_titles(plan: Plan) -> list[str]:
 
     Fully redundant kinds of components share one title, such as "Any one NIC, switch or witness".
     """
-    singles = failure_matrix(plan).singles
+    singles = single_rows(plan)
     rows = [row for row in singles if _is_harmless(row)]
     harmful_kinds = {row.parts[0].kind for row in singles if not _is_harmless(row)}
     kinds = dict.fromkeys(row.parts[0].kind for row in rows)

@@ -11,6 +11,7 @@ from planner.engine.change_plan.schedule.waits import wait_statements
 from planner.engine.change_plan.work import Own
 from planner.engine.core.grouping import by_key
 from planner.engine.core.plan import Plan
+from planner.engine.core.same_work import same_work
 from planner.engine.documents.build_steps import steps
 from planner.engine.documents.build_steps.model import Step
 from planner.engine.documents.build_steps.name_lists import all_names
@@ -121,7 +122,8 @@ def _place(task: Task, all_steps: Sequence[Step], positions: Sequence[int]) -> s
 
 
 def _with_step_numbers(plan: Plan, change: ChangePlan, table: Table) -> Table:
-    all_steps = [step for stage in steps(plan) for step in stage.steps if not step.is_own]
+    stages = steps(same_work(plan))  # Only their keys and numbers are needed.
+    all_steps = [step for stage in stages for step in stage.steps if not step.is_own]
     positions = by_key(_task_positions(change, all_steps))
     omitted_keys = _omitted_waves(change)
     rows = []
