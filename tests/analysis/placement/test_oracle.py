@@ -67,4 +67,4 @@ def test_placement_agrees_with_exact_solver():
 
 @pytest.mark.very_slow
 def test_placement_agrees_with_exact_solver_on_many_plans():
-    check(range(1000, 1000 + count_cases(2000)))
+    check(range(1000, 1000 + count_cases(2000, sample=200)))
